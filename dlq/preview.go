@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 const (
@@ -41,6 +42,9 @@ func (l *Letters) previews(ctx context.Context, ids []int64) (_ map[int64]letter
 			p := letter.Preview{MessageID: message.MessageID(), RoutingKey: routingKey, BodyStart: starts[stored.ID]}
 			if kind := identity.TypeOf(message); kind != identity.AMQP10Type {
 				p.Type = kind
+			}
+			if lane := wire.LaneOf(stored.Message.Headers); lane != wire.WholeQueue {
+				p.Lane = lane
 			}
 			previews[stored.ID] = p
 		}

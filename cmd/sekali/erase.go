@@ -27,7 +27,7 @@ func (a *app) eraseCommand() *cobra.Command {
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
 in every given database: dead letters in every state with their history, timers, unsent and held messages,
 retries in the database, messages that KeepSent has kept, and answers that operators gave to calls.
-It cannot be undone.
+Their claims lose their lanes, and so do all claims whose lane is KEY. It cannot be undone.
 
 The audit logs get a hash in place of the key. Earlier entries about the message lose their reasons and
 the texts of their filters. The entry of the erase keeps your name and reason, so give a ticket, and no name.
@@ -47,7 +47,7 @@ The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 KEY is compared exactly. If it has an invisible character, or spaces or quotation marks around it, as keys from a
 Windows file or a spreadsheet do, and nothing has such a key, the command erases nothing and exits with status 1.
 
-Messages that only share a correlation id or a lane may be another customer's: it names them and
+Stored messages that only share a correlation id or a lane may be another customer's: it names them and
 exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
 
 It never deletes a claim, so no copy takes effect again. It does not change the broker:
@@ -166,9 +166,12 @@ func (a *app) printErased(done trace.Erased) {
 	if done.Held > 0 {
 		a.out.Linef("A group waits for an erased number until it is skipped: %s", advice.OrderList)
 	}
-	if len(done.Processed) > 0 {
+	switch {
+	case len(done.Processed) > 0:
 		a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
-	} else {
+	case done.Lanes > 0:
+		a.out.Linef("The claims stay, so no copy takes effect again.")
+	default:
 		a.out.Linef("No claim is known: if another copy comes, it may be processed.")
 	}
 	if len(done.Unknown) == 0 {

@@ -34,13 +34,13 @@ It first takes KEY as an idempotency key, and answers "was it processed?": the c
 all consumers, their calls to other services, its stored retries and dead letters, and what
 operators changed. It follows the message through all services to the dead letters, timers
 and unsent messages that it caused, and prints that journey as a tree, with up to 100
-messages of each database. KEY can also be a correlation id, a lane, or a group of an
-ordered consumer.
+messages of each database. KEY can also be a correlation id, or a group of an ordered
+consumer.
 
-If a key rule is a join or KeyBy, it finds the keys that contain KEY as their first or
-second part, such as 1234|paid for 1234. It prints their history in all services: what was
-processed, and what waits. It looks for a second part behind at most 200 first parts, and
-with --full for any part of all keys. Event IDs and hashed keys cannot be found this way.
+If KEY is a lane, such as an order number, it prints the lane's history in all services:
+what was processed, what waits, and what has failed. If a key rule is a join or KeyBy, the
+history also has the keys with KEY as their first or second part, such as 1234|paid. It
+looks for a second part behind at most 200 first parts, and with --full for any part.
 
 It then lists the other messages that contain KEY in an ID, an error, a header or the body,
 in any case: dead letters, stored retries, timers, unsent messages and, with KeepSent, sent
@@ -56,8 +56,8 @@ them, for as long as --timeout allows. If it finds nothing about the key,
 it searches all of them for the key, but not for the text.
 
 The exit status tells a script whether the key is known. So it is 1 if no message has the
-key, even if the search has found messages or keys that contain it. With --db alone, a
-whole word counts, too, because the letters of other services have no keys.
+key and there is no history, even if the search has found messages that contain it. With
+--db alone, a whole word counts, too, because the letters of other services have no keys.
 It never changes anything, and takes nothing from the broker.`,
 		Example: "  sekali explain 4711\n  sekali explain ada@example.com --full\n  sekali explain order-4711 --json",
 		Args:    exactly("KEY"),
@@ -98,7 +98,7 @@ It never changes anything, and takes nothing from the broker.`,
 			}
 			// The letters of services without Sekali have no keys, so for their team a match is the whole answer.
 			hasInbox := len(private.Of(system.Letters).Inboxes()) > 0
-			if e.Known() || !hasInbox && len(e.Search.Words) > 0 {
+			if e.Known() || len(e.History) > 0 || !hasInbox && len(e.Search.Words) > 0 {
 				return nil
 			}
 			return notKnown(&e, hasInbox)
@@ -146,7 +146,7 @@ type explained struct {
 	Step   *trace.Step        `json:"step,omitempty"`
 	Gap    *groups.Gap        `json:"gap,omitempty"`
 	Group  *trace.Group       `json:"group,omitempty"`
-	// History is an entry in the history of the keys that contain the text.
+	// History is an entry in the history of the lane, or of the keys that contain the text.
 	History *trace.Entry `json:"history,omitempty"`
 	// Retry is a stored message of the lane with this name.
 	Retry *retryOut `json:"retry,omitempty"`

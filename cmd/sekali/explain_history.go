@@ -15,9 +15,9 @@ func (a *app) explainHistory(e *trace.Explanation) {
 		return
 	}
 
-	a.out.Linef("\nHistory of the keys that contain %s", report.Printable(a.secrets.Hide(strings.TrimSpace(e.Chain))))
+	a.out.Linef("\nHistory of %s", report.Printable(a.secrets.Hide(strings.TrimSpace(e.Chain))))
 	sources, _ := a.storeSources()
-	table := a.out.Table("TIME", "WHERE", "KEY", "STATE")
+	table := a.out.Table("TIME", "WHERE", "TYPE", "KEY", "STATE")
 	for _, entry := range e.History {
 		at := report.Time(entry.At)
 		if entry.Due {
@@ -27,7 +27,7 @@ func (a *app) explainHistory(e *trace.Explanation) {
 		if len(sources) > 1 && entry.Database != "" {
 			where += " (" + entry.Database + ")"
 		}
-		table.Row(explained{Kind: "history", History: &entry}, at, where, cmp.Or(entry.Key, "-"), entry.Text)
+		table.Row(explained{Kind: "history", History: &entry}, at, where, cmp.Or(entry.Type, "-"), cmp.Or(entry.Key, "-"), entry.Text)
 
 		mayNeedAction := entry.Stuck || entry.Due
 		if mayNeedAction && entry.Row.ID != 0 {

@@ -85,15 +85,15 @@ func TestExplainShowsBothHalvesOfAnOrderInAllServices(t *testing.T) {
 		t.Errorf("the history is %q with the timer at %d, want %q", got, timerAt, want)
 	}
 
-	found := l.call("explain", "1234").wants(exitDone, "keys that contain 1234", "event ID or a hash").
+	found := l.call("explain", "1234").wants(exitDone, "History of 1234", "neither as its lane").
 		lacks("12345", "nothing is known", "not the key of a claim", "No claim under", "Partial")
 	l.call(found.pasted("sekali retries show")...).wants(exitDone, "does not answer")
 	l.call(found.pasted("sekali timers show")...).wants(exitDone, "remind-a")
-	l.call("explain", "12345").wants(exitFailed, "12345|placed", "order.placed|12345", "has found this text").lacks("nothing is known")
+	l.call("explain", "12345").wants(exitDone, "12345|placed", "order.placed|12345").lacks("nothing is known")
 
 	cli, link := l.console()
 	cli.sees(strings.TrimPrefix(link, cli.base), http.StatusOK)
-	cli.sees("key?key=1234", http.StatusOK, "keys that contain 1234", "order.placed|1234", "1234|paid", "1234|packed", "!12345")
+	cli.sees("key?key=1234", http.StatusOK, "History of 1234", "order.placed|1234", "1234|paid", "1234|packed", "!12345")
 	cli.sees("key?key=12345", http.StatusOK, "12345|placed", "!not known", "!No message")
 }
 
@@ -110,7 +110,7 @@ func TestEraseIgnoresTheKeysThatOnlyContainItsKey(t *testing.T) {
 	l.awaitRows("sekali_queued WHERE topic = 'orders'", 1)
 	stop()
 
-	l.call("explain", "1234").wants(exitFailed, "does not answer", "sekali dlq show 1").lacks("Messages that contain")
+	l.call("explain", "1234").wants(exitDone, "does not answer", "sekali dlq show 1").lacks("Messages that contain")
 	want := []string{"processed 1234|placed", "letter 1234|paid", "retry 1234|packed"}
 	before := l.call("explain", "1234", "--json").history()
 	l.call("erase", "1234", "--why", "asked").lacks("1234|")
@@ -145,15 +145,15 @@ func TestExplainFindsAPartOfAKeyInEachPlace(t *testing.T) {
 			s.wantsClaims([]string{odd, "--full"}, oddKeys...)
 			s.wantsClaims([]string{"123_", "--full"})
 			s.call("explain", "1234").lacks("Partial")
-			s.call("explain", "placed").wants(exitFailed, "only 100 entries")
+			s.call("explain", "placed").wants(exitDone, "only 100 entries")
 
 			s.processByRule("tenants", "join(header:tenant, json:/order)", "z|77")
 			s.addClaims("tenants", "%d|1", 199)
-			s.call("explain", "77").wants(exitFailed, "z|77").lacks("Partial")
+			s.call("explain", "77").wants(exitDone, "z|77").lacks("Partial")
 			s.process("tenants", "y|1")
 			partial := s.call("explain", "77").wants(exitFailed, "tenants have more than 200").lacks("z|77")
 			s.call(partial.pasted("sekali explain")...).wants(exitFailed, "z|77").lacks("Partial")
-			s.call("explain", "1078").wants(exitFailed, "1078|1").lacks("Partial") // it is a first part
+			s.call("explain", "1078").wants(exitDone, "1078|1").lacks("Partial") // it is a first part
 		})
 	}
 }
@@ -168,8 +168,8 @@ func TestExplainShowsTheUnfinishedCallsOfAnOrder(t *testing.T) {
 			"VALUES ('courier', '" + key + "', '1', 'k', 1, 1000, FALSE, 0, 'uncertain')")
 	}
 
-	s.call("explain", "1234").wants(exitFailed, "1234|a", "call 2, uncertain", "sekali calls show 2").lacks("12345")
-	s.call("explain", "1234", "--full").wants(exitFailed, "call 2, uncertain").lacks("Partial")
+	s.call("explain", "1234").wants(exitDone, "1234|a", "call 2, uncertain", "sekali calls show 2").lacks("12345")
+	s.call("explain", "1234", "--full").wants(exitDone, "call 2, uncertain").lacks("Partial")
 }
 
 func TestExplainReadsNoRangesOfKeysThatSortByALanguage(t *testing.T) {

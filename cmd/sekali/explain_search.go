@@ -136,10 +136,10 @@ func notKnown(e *trace.Explanation, hasInbox bool) error {
 	}
 
 	why := "no message has this key"
-	if e.Lane.Searched { // an operator who has just repaired an order asks for its lane again
-		why += ", and no message waits in a lane of this name"
+	if e.Lane.Searched {
+		why += ", and none has it as its lane"
 	}
-	if len(e.Search.Words)+len(e.History) > 0 {
+	if len(e.Search.Words) > 0 {
 		return failf("the search has found this text, see above. The exit status is 1 only because %s", why)
 	}
 	if !hasInbox {

@@ -43,7 +43,11 @@ type kafkaShop struct {
 
 func newKafkaShop(t *testing.T, partitions int32, keepSent time.Duration) *kafkaShop {
 	t.Helper()
-	url := testkit.KafkaURL(t)
+	return newKafkaShopAt(t, testkit.KafkaURL(t), partitions, keepSent)
+}
+
+func newKafkaShopAt(t *testing.T, url string, partitions int32, keepSent time.Duration) *kafkaShop {
+	t.Helper()
 	dsn := testkit.NewPostgresDatabase(t)
 	s := &kafkaShop{
 		caller: caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + dsn, "SEKALI_BROKER_URL=" + url}},

@@ -44,6 +44,7 @@ type retryOut struct {
 	Paused       bool      `json:"paused,omitempty"`
 	Key          string    `json:"key,omitempty"`
 	Lane         string    `json:"lane,omitempty"`
+	Type         string    `json:"type,omitempty"`
 	Attempts     int       `json:"attempts"`
 	Error        string    `json:"error,omitempty"`
 	FirstFailure time.Time `json:"first_failure,omitzero"`
@@ -58,7 +59,7 @@ type retryOut struct {
 func newRetryOut(r waiting.Retry) retryOut {
 	out := retryOut{
 		waitingOut: newWaitingOut(r.Message, r.Why()),
-		Queue:      r.Queue, Consumer: r.Consumer, Paused: r.Paused, Key: r.Key, Lane: r.Lane,
+		Queue:      r.Queue, Consumer: r.Consumer, Paused: r.Paused, Key: r.Key, Lane: r.Lane, Type: r.Type,
 		Attempts: r.Attempts, Error: r.Error, FirstFailure: r.FirstFailure, Blocks: r.Blocks, BlocksMore: r.BlocksMore,
 	}
 	if r.Front != nil {
@@ -165,6 +166,9 @@ func checkConsumer(ctx context.Context, s *system.System, name string) error {
 // noteRetry says below a row why it waits.
 func (a *app) noteRetry(table *report.Table, r waiting.Retry) {
 	const errorRunes = 150
+	if r.Type != "" {
+		table.Notef("Type: %s", report.Short(r.Type, shownError))
+	}
 	if r.Lane != "" { // it is often the order number, and the key only a UUID
 		table.Notef("Lane: %s", r.Lane)
 	}
@@ -240,7 +244,7 @@ func (a *app) showRetry(r waiting.Retry) {
 	id := r.Ref.String()
 	a.out.Fields("Retry", id, "State", string(r.State)+". "+r.Why(), "Due", dueText(r.Message),
 		"Waits behind", frontText(r), "Behind it", blocksText(r),
-		"Consumer", r.Consumer, "Queue", r.Queue, "Lane", r.Lane, "Key", r.Key, "Event ID", r.EventID, "UUID", r.UUID,
+		"Consumer", r.Consumer, "Queue", r.Queue, "Type", r.Type, "Lane", r.Lane, "Key", r.Key, "Event ID", r.EventID, "UUID", r.UUID,
 		"Failed attempts", number(r.Attempts), "First failure", moment(r.FirstFailure), "Last error", advice.Read(r.Error),
 		"Stored at", report.Time(r.Stored))
 	a.content(r.Metadata, r.Body, advice.RetriesShow.ID(id))

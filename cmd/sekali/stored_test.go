@@ -102,7 +102,7 @@ func TestAServiceSendsItsRedrives(t *testing.T) {
 		l.call("dlq", "redrive", "--queue", "orders", "--why", "fixed").wants(exitDone, "1 sent")
 		l.wantHandled("1234-placed", "1234-paid", "7-placed")
 		l.awaitRows("sekali_queued", 0)
-		c.call("explain", "1234").wants(exitFailed, "no message waits in a lane of this name")
+		c.call("explain", "1234").wants(exitDone, "History of 1234", "1234-placed", "1234-paid").lacks("waits")
 		l.call("dlq", "redrive", "--queue", "orders", "--why", "again").wants(exitDone, "nothing to redrive")
 	})
 }

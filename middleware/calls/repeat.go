@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -36,7 +37,7 @@ func (m *caller) renew(ctx context.Context, r row) (stop func()) {
 func (r *run) repeatUnfound(ctx context.Context, findErr error) (inbox.Outcome, error) {
 	if findErr != nil {
 		r.config.Logger.WarnContext(ctx, "Find failed, so the call is repeated, as MayRepeat allows",
-			"consumer", r.claim.Consumer, "key", r.claim.Key, "err", findErr)
+			identity.LogAttrs(r.claim, "err", findErr)...)
 	}
 
 	r.row.journal.Unfound = true

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -46,7 +47,14 @@ type attempt struct {
 }
 
 func (b *Inbox) newAttempt(ctx context.Context, c Claim) *attempt {
-	return &attempt{inbox: b, plan: b.planOf(c.Consumer), caller: ctx, claim: c, givenKey: c.Key, began: time.Now()}
+	return &attempt{inbox: b, plan: b.planOf(c.Consumer), caller: ctx, claim: withStoredLabels(c), givenKey: c.Key, began: time.Now()}
+}
+
+// withStoredLabels bounds the lane and the type of a claim.
+func withStoredLabels(c Claim) Claim {
+	c.Lane = wire.StoredLabel(c.Lane)
+	c.Type = wire.StoredLabel(c.Type)
+	return c
 }
 
 // newRun never reuses a run: goroutines of the SQL driver may still read an earlier one as their context.

@@ -2,8 +2,10 @@ package inbox
 
 import (
 	"errors"
+	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
@@ -26,8 +28,8 @@ func (a *attempt) report(c Claim, out Outcome, err error) {
 
 	config := &a.inbox.config
 	a.count(c, out, err)
-	if out == Duplicate {
-		config.Logger.DebugContext(a.caller, "skipped a message that was processed before", "consumer", c.Consumer, "key", c.Key)
+	if out == Duplicate && config.Logger.Enabled(a.caller, slog.LevelDebug) {
+		config.Logger.DebugContext(a.caller, "skipped a message that was processed before", identity.LogAttrs(c)...)
 	}
 	if config.Hooks.Done != nil {
 		config.Hooks.Done(a.caller, a.event(c, out, err))

@@ -66,6 +66,9 @@ func (r *run) revealClaim(c, hidden Claim) error {
 	case table.Fingerprint:
 		err = r.changeClaim(c, "fingerprint = ?", c.Fingerprint)
 	}
+	if err == nil && c.Lane != "" && r.inbox.sharing.table.Lanes {
+		err = r.changeClaim(c, "sekali_lane = ?, sekali_type = ?", []byte(c.Lane), []byte(c.Type))
+	}
 	if err == nil {
 		text, args := r.onClaim(hidden, "DELETE FROM our_table")
 		_, err = r.tx.Exec(r, text, args...)

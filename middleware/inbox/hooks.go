@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -66,7 +67,7 @@ func (h Hooks) protected(log *slog.Logger) Hooks {
 		return func(ctx context.Context, e Event) {
 			defer func() {
 				if v := recover(); v != nil {
-					log.ErrorContext(ctx, "hook panicked", "consumer", e.Claim.Consumer, "key", e.Claim.Key, "panic", fmt.Sprint(v))
+					log.ErrorContext(ctx, "hook panicked", identity.LogAttrs(e.Claim, "panic", fmt.Sprint(v))...)
 				}
 			}()
 			hook(ctx, e)

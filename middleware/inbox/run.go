@@ -6,6 +6,7 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -126,6 +127,6 @@ func (r *run) Warn(text string) {
 }
 
 func (r *run) logError(text string, args ...any) {
-	log := r.inbox.config.Logger.With("consumer", r.claim.Consumer, "key", r.claim.Key)
+	log := r.inbox.config.Logger.With(identity.LogAttrs(r.claim)...)
 	log.ErrorContext(r.caller, text, args...)
 }

@@ -1,6 +1,9 @@
 package inbox
 
-import "github.com/sekali-mq/sekali/internal/core/txn"
+import (
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+)
 
 // idleLimit is how many messages a handler of package service can process without any effect in its transaction, before
 // that is a warning. A correct one may ignore most of its messages.
@@ -23,7 +26,7 @@ func (r *run) reportUnused(out Outcome) {
 	case warn:
 		log.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere "+
 			"can be lost or doubled by a crash; give repositories App.DB or Inbox.DB, use inbox.Tx(ctx) "+
-			"(pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes", "consumer", r.claim.Consumer, "key", r.claim.Key)
+			"(pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes", identity.LogAttrs(r.claim)...)
 	case hint:
 		log.InfoContext(r.caller, "the handler has not used App.DB for its first message: "+
 			"if it has repositories, build them on that pool, and pass its context", "consumer", r.claim.Consumer)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/internal/spanattr"
 )
 
 // Middleware makes a span for each delivery: from the arrival of the message until it is settled, with all retries in place.
@@ -106,8 +107,7 @@ func annotate(ctx context.Context, e inbox.Event) {
 	if !span.IsRecording() {
 		return
 	}
-	span.SetAttributes(attribute.String("sekali.consumer", validText(e.Claim.Consumer)),
-		attribute.String("sekali.key", validText(e.Claim.Key)))
+	span.SetAttributes(spanattr.Of(e.Claim)...)
 	span.AddEvent(e.Outcome.String(), trace.WithAttributes(
 		attribute.String("sekali.cause", e.Cause()), attribute.Int("sekali.attempt", e.Attempt),
 		attribute.Float64("sekali.claim_wait", e.Wait.Seconds()), attribute.Float64("sekali.handler", e.Handler.Seconds())))

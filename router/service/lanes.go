@@ -19,7 +19,7 @@ import (
 
 // WholeQueue as Options.Lane makes all messages of the queue one lane. They run one at a time and in order, and wait behind
 // each other's retries, on any number of instances. They pass a dead letter, which would otherwise stop the queue.
-const WholeQueue = "(whole queue)"
+const WholeQueue = wire.WholeQueue
 
 // OneLane as Config.Lane keeps the order in which each handler's subscriber delivers, as a plain Watermill router does:
 // later messages wait behind a retry. As with [WholeQueue], they pass a dead letter.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -134,8 +135,10 @@ func (d *Delivery) markRun() {
 		d.keepAlone(s, limit)
 	}
 	if alone && len(others) > 0 {
+		claim := inbox.Claim{Consumer: d.claim.Consumer, Key: found.Key}
+		d.label(&claim, d.in, d.message)
 		d.config.Logger.Info("a message runs alone, because an earlier run of it has not ended, and may have crashed its process",
-			"consumer", d.claim.Consumer, "key", found.Key, "unfinished_runs", len(others))
+			identity.LogAttrs(claim, "unfinished_runs", len(others))...)
 	}
 }
 

@@ -61,10 +61,10 @@ func (s *Settler) firstWarning(consumer, subject string) bool {
 	return s.keyWarned.FirstWithin(maxKeyWarnings, [2]string{consumer, subject})
 }
 
-// claimOf returns the claim of a message that has a key. After an error, the claim only names the message.
-func (s *Settler) claimOf(consumer, key string, m Message) (inbox.Claim, error) {
+// claimOf completes the labelled claim of a message that has a key. After an error, the claim only names the message.
+func (s *Settler) claimOf(labelled inbox.Claim, key string, m Message) (inbox.Claim, error) {
 	fingerprint, err := m.Fingerprint()
-	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: fingerprint}
+	c := inbox.Claim{Consumer: labelled.Consumer, Key: key, Fingerprint: fingerprint, Lane: labelled.Lane, Type: labelled.Type}
 	if len(c.Fingerprint) == 0 {
 		return c, err
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -195,5 +196,5 @@ func (d *Delivery) apply(next decision) (acknowledge bool) {
 
 // log names the message in every line.
 func (d *Delivery) log() *slog.Logger {
-	return d.config.Logger.With("consumer", d.claim.Consumer, "key", d.claim.Key)
+	return d.config.Logger.With(identity.LogAttrs(d.claim)...)
 }

@@ -41,7 +41,7 @@ func (e *Explanation) NamesOthers() bool {
 }
 
 // NoKeyNote keeps the lack of claims from reading as "never processed", if no message is known to have the typed text as its
-// key. An order number has no claim even after all messages of the order were processed. It is empty otherwise, and
+// key. An order number that is no lane has no claim even after all messages of the order were processed. It is empty otherwise, and
 // beside a History, which has its own note.
 func (e *Explanation) NoKeyNote() string {
 	if len(e.Claims) == 0 || len(e.History) > 0 || e.Known() && !e.NamesOthers() {
@@ -49,5 +49,5 @@ func (e *Explanation) NoKeyNote() string {
 	}
 
 	return "Messages that contain this text may still have been processed: a processed message is found only by its " +
-		"idempotency key, or by a part of a key that join or KeyBy has made. An order number finds no event ID and no hashed key."
+		"idempotency key, its lane, or a part of a key that join or KeyBy has made."
 }

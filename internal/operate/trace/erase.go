@@ -33,6 +33,8 @@ type Erased struct {
 	Responses int64 `json:"responses,omitempty"`
 	// Sent counts the messages that KeepSent has kept.
 	Sent int64 `json:"sent,omitempty"`
+	// Lanes counts the claims that lose their lane and type: the claims of these messages, and all claims whose lane is Key.
+	Lanes int64 `json:"lanes,omitempty"`
 	// Caused are the keys of the messages that it led to.
 	Caused []string `json:"caused,omitempty"`
 	// Kept counts the messages that only have the key as their correlation id, which other customers may share. If IsLane
@@ -95,6 +97,7 @@ func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error
 	plan.keepLane(ctx, s)
 	slices.Sort(plan.Caused)
 	plan.Caused = slices.Compact(plan.Caused)
+	plan.countLanes(ctx, s)
 	if plan.Letters > 0 {
 		plan.findUncertain(ctx, s)
 	}
@@ -193,11 +196,12 @@ func (e *Erased) count(ctx context.Context, d system.Database) (stored storedKin
 	return stored, nil
 }
 
-// Erase deletes what is stored of the message of a plan, and of those that it caused. Claims stay. A database that
-// fails does not stop the others: see Erased.Unreached.
+// Erase deletes what is stored of the message of a plan, and of those that it caused. Claims stay, without their lanes.
+// A database that fails does not stop the others: see Erased.Unreached.
 func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) (done Erased, err error) {
 	done = plan
 	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
+	done.Lanes = 0
 	done.kinds = storedKinds{}
 
 	// The records go first, while the messages that lead to the caused keys exist.
@@ -239,7 +243,7 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 // a timer was sent meanwhile, the kinds of the stored messages stay unknown.
 func (e *Erased) erase(ctx context.Context, d system.Database, plan outboxPlan, note inbox.Note) error {
 	if d.Calls != nil {
-		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
+		for _, key := range e.storedKeys() {
 			n, err := private.Of(d.Calls).Erase(ctx, key, note)
 			if e.Answers += n; err != nil {
 				return err

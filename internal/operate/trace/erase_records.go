@@ -15,14 +15,14 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// eraseRecords takes the message out of the audit log and the history of each inbox.
+// eraseRecords takes the message out of the audit log, the history and the claims' lanes of each inbox.
 func (e *Erased) eraseRecords(ctx context.Context, s *system.System, keys erasure.Keys) {
 	var done []*inbox.Inbox
 	for _, d := range s.Databases {
 		var err error
 		switch {
 		case d.Inbox != nil:
-			err = eraseInInbox(ctx, d.Inbox, keys)
+			err = e.eraseInInbox(ctx, d.Inbox, keys)
 			done = append(done, d.Inbox)
 		case d.Link != nil:
 			err = eraseBesideOutbox(ctx, d.Link.Outbox, keys)
@@ -40,16 +40,24 @@ func (e *Erased) eraseRecords(ctx context.Context, s *system.System, keys erasur
 		if slices.Contains(done, inboxes[name]) {
 			continue
 		}
-		if err := eraseInInbox(ctx, inboxes[name], keys); err != nil {
+		if err := e.eraseInInbox(ctx, inboxes[name], keys); err != nil {
 			e.Unknown = system.AppendUnknown(e.Unknown, system.Unknown{Kind: system.PartInbox, Name: name, Err: err})
 		}
 	}
 }
 
-func eraseInInbox(ctx context.Context, box *inbox.Inbox, keys erasure.Keys) error {
+func (e *Erased) eraseInInbox(ctx context.Context, box *inbox.Inbox, keys erasure.Keys) error {
 	parts := inboxlink.Of(box)
 	if log, canEdit := parts.Store.(sqldb.ActionEditor); canEdit {
 		if err := log.EditActions(ctx, keys.Entry); err != nil {
+			return err
+		}
+	}
+
+	if store, isSQL := parts.Store.(sqldb.InboxStore); isSQL {
+		n, err := store.EraseLanes(ctx, e.Key, e.storedKeys())
+		e.Lanes += n
+		if err != nil {
 			return err
 		}
 	}

@@ -71,6 +71,9 @@ func (e Erased) String() string {
 	add(e.Sent, "sent message")
 	add(e.Held, "held message")
 	add(e.Responses, "stored response")
+	if e.Lanes > 0 {
+		parts = append(parts, "the lane of "+advice.Plural(e.Lanes, "claim"))
+	}
 
 	return cmp.Or(strings.Join(parts, ", "), "no message")
 }

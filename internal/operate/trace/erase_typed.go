@@ -8,8 +8,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// Count is the number of messages and responses.
-func (e Erased) Count() int64 { return e.Letters + e.Unsent + e.Sent + e.Held + e.Responses }
+// Count is the number of messages, responses and lanes of claims.
+func (e Erased) Count() int64 { return e.Letters + e.Unsent + e.Sent + e.Held + e.Responses + e.Lanes }
 
 // FoundKey reports whether anything has the key, even if it is not erased.
 func (e Erased) FoundKey() bool { return e.Count()+e.Answers+e.Kept > 0 || len(e.Processed) > 0 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -39,10 +40,10 @@ type Explanation struct {
 	Gaps []groups.Gap
 	// Groups have this name, and hold no message.
 	Groups []Group
-	// Lane has this name. Letters has its open dead letters, unless the name is also a key.
+	// Lane has this name. Letters has its open dead letters.
 	Lane Lane
-	// History has what happened to the keys that have this text as a part, such as 1234|paid, and what waits. It is in the
-	// order of time, and empty without such a key.
+	// History has what happened to the messages that have this text as their lane, or as a part of their key, such as
+	// 1234|paid. It is in the order of time, and empty without such a message.
 	History []Entry
 	// Search has the other messages that contain the key as a text.
 	Search Search
@@ -109,12 +110,19 @@ type Letter struct {
 	letters.Judged
 	History []dlq.Event
 	// In names its table, if there are several.
-	In string
+	In      string
+	Preview letter.Preview
 }
 
-// Known reports whether anything has the key. Messages that only contain it do not count: scripts ask for one message.
+// Type says which event the letter is.
+func (l Letter) Type() string {
+	return identity.TypeLabel(l.Preview.RoutingKey, l.Queue, l.Preview.Type)
+}
+
+// Known reports whether anything has the key, or has it as its lane. Messages that only contain it do not count.
 func (e *Explanation) Known() bool {
-	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups)+len(e.Lane.Retries) > 0 ||
+	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups) > 0 ||
+		len(e.Lane.Retries)+len(e.Lane.Processed) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
@@ -137,9 +145,9 @@ func Explain(ctx context.Context, s *system.System, key string, r Reach) Explana
 		rowLimit = 0
 	}
 
-	e := explain(ctx, s, key, r.MaxLetters, rowLimit)
+	e := explain(ctx, s, key, r, rowLimit)
 	if !e.Known() && e.Bounded() {
-		e = explain(ctx, s, key, r.MaxLetters, 0)
+		e = explain(ctx, s, key, r, 0)
 	}
 	e.searchText(ctx, s, r.Full)
 
@@ -151,14 +159,14 @@ func (t Trace) Bounded() bool {
 	return slices.ContainsFunc(t.Partial, func(p PartialSearch) bool { return p.Newest > 0 })
 }
 
-func explain(ctx context.Context, s *system.System, key string, maxLetters, rowLimit int) Explanation {
+func explain(ctx context.Context, s *system.System, key string, r Reach, rowLimit int) Explanation {
 	e := Explanation{Trace: Read(ctx, s, "", key, rowLimit), Journey: Journey{steps: make(map[string]*Step)}}
 	if key == "" {
 		return e
 	}
 
 	for _, t := range s.Tables() {
-		if err := e.readLetters(ctx, s, t, key, maxLetters); err != nil {
+		if err := e.readLetters(ctx, s, t, key, r.MaxLetters); err != nil {
 			e.Unknown = append(e.Unknown, t.Unreachable(err))
 		}
 	}
@@ -189,7 +197,7 @@ func explain(ctx context.Context, s *system.System, key string, maxLetters, rowL
 	}
 	e.markUnclaimed()
 	e.Journey.finish()
-	e.addLane(ctx, s, key)
+	e.addLane(ctx, s, key, historyLimit(r.Full))
 	limited, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 	e.unlisted = waiting.Unlisted(limited, s)
@@ -301,12 +309,22 @@ func (e *Explanation) addLetters(ctx context.Context, s *system.System, t system
 	if err != nil {
 		return err
 	}
+
+	ids := make([]int64, len(all))
+	for i, l := range all {
+		ids[i] = l.ID
+	}
+	previews, err := letter.PreviewsOf(t.Letters)(ctx, ids)
+	if err != nil {
+		return err
+	}
+
 	for i, l := range all {
 		history, err := t.History(ctx, l.ID)
 		if err != nil {
 			return err
 		}
-		e.Letters = append(e.Letters, Letter{letters.Judged{Letter: l, Judgement: verdicts[i]}, history, s.Label(t.Name)})
+		e.Letters = append(e.Letters, Letter{letters.Judged{Letter: l, Judgement: verdicts[i]}, history, s.Label(t.Name), previews[l.ID]})
 	}
 
 	return nil

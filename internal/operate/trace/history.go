@@ -21,18 +21,26 @@ import (
 )
 
 // HistoryNote says what a History cannot have.
-const HistoryNote = "A processed message is missing here if its claim was purged, or if its key is an event ID or a hash. " +
-	"Messages in the broker are missing, too."
+const HistoryNote = "A processed message is missing here if its claim was purged, or has this text neither as its lane nor " +
+	"as a part of its key. Messages in the broker are missing, too."
 
 // Entry is one line of the history of a text, such as an order number.
 type Entry struct {
 	Fact
 
 	Key string `json:"key"`
+	// Type says which event it is, see identity.TypeLabel. A claim has it only if it was found by its lane.
+	Type string `json:"type,omitempty"`
 	// Due says that At is when the message is due, and not when something happened.
 	Due bool `json:"due,omitempty"`
 	// Row is set for the letters, retries, timers, set-aside messages and calls that an operator can open.
 	Row waiting.Ref `json:"-"`
+}
+
+// repeats reports whether two searches have found the same thing. Two messages that wait can differ only in their rows.
+func (e Entry) repeats(other Entry) bool {
+	inOtherRow := e.Row.ID != 0 && other.Row.ID != 0 && e.Row.ID != other.Row.ID
+	return e.Key == other.Key && e.Fact == other.Fact && !inOtherRow
 }
 
 // historyLimit is how many claims of each consumer a history has, and how many stored messages.
@@ -42,6 +50,23 @@ func historyLimit(full bool) int {
 	}
 
 	return journeyLimit
+}
+
+// noteLane takes what the explanation has found by the lane. The messages that its claims have caused belong to the history.
+func (s *textSearch) noteLane(sys *system.System, lane Lane) {
+	for _, c := range lane.Processed {
+		s.causes[wire.HashKey(c.Claim.Key)] = true
+	}
+
+	processedIn := func(database string) string {
+		return searchedTable{what: "processed messages", database: sys.Label(database)}.name()
+	}
+	for _, database := range lane.cutIn {
+		s.omit(OmittedHistory, processedIn(database)).Count = historyLimit(s.full)
+	}
+	for _, database := range lane.unkeptIn {
+		s.omit(OmittedLanes, processedIn(database))
+	}
 }
 
 // searchKeys finds the claims and the unfinished calls whose keys have the text as a part.
@@ -221,15 +246,20 @@ func (e *Explanation) WordsBesideHistory() []Match {
 }
 
 // completeHistory adds what the explanation has found by key, lane or group to the entries of a search, and sorts them.
-// Without any key that has the text as a part, there is no history, because it would only repeat the explanation.
+// Without a message that has the text as its lane or in its key, there is no history: it would repeat the explanation.
 func (e *Explanation) completeHistory(text string, found []Entry) {
-	entries := slices.Concat(e.journeyEntries(), e.laneEntries())
-	if len(found) == 0 && !slices.ContainsFunc(entries, func(entry Entry) bool { return hasPart(entry.Key, text) }) {
+	known := slices.Concat(e.journeyEntries(), e.laneEntries())
+	isPart := slices.ContainsFunc(known, func(entry Entry) bool { return hasPart(entry.Key, text) })
+	if len(found) == 0 && !isPart && !e.Lane.hasOthers(e.Chain) {
 		return
 	}
 
-	for _, entry := range found {
-		isRepeated := slices.ContainsFunc(entries, func(known Entry) bool { return known.Key == entry.Key && known.Fact == entry.Fact })
+	var entries []Entry
+	for _, c := range e.Lane.Processed { // first, because only these claims have types
+		entries = append(entries, Entry{Fact: c.fact(), Key: c.Claim.Key, Type: c.Claim.Type})
+	}
+	for _, entry := range slices.Concat(known, found) {
+		isRepeated := slices.ContainsFunc(entries, entry.repeats)
 		if !isRepeated {
 			entries = append(entries, entry)
 		}
@@ -265,7 +295,7 @@ func (e *Explanation) laneEntries() (entries []Entry) {
 	for _, l := range e.Letters {
 		row := waiting.Ref{Database: l.In, ID: l.ID}
 		fact := letterFact(cmp.Or(l.Consumer, l.Queue), cmp.Or(l.DiedAt, l.CollectedAt), l.State, row)
-		entries = append(entries, Entry{Fact: fact, Key: l.Key, Row: row})
+		entries = append(entries, Entry{Fact: fact, Key: l.Key, Type: l.Type(), Row: row})
 	}
 
 	for _, r := range e.Lane.Retries {
@@ -280,7 +310,7 @@ func (e *Explanation) laneEntries() (entries []Entry) {
 		if r.State != waiting.Behind {
 			fact.At = r.Due
 		}
-		entries = append(entries, Entry{Fact: fact, Key: r.Label(), Due: !fact.At.IsZero(), Row: r.Ref})
+		entries = append(entries, Entry{Fact: fact, Key: r.Label(), Type: r.Type, Due: !fact.At.IsZero(), Row: r.Ref})
 	}
 
 	return entries

@@ -3,6 +3,7 @@ package trace
 // Operators know an order by its number, which is often the lane of its messages and not their idempotency key.
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
@@ -25,23 +27,54 @@ const (
 	idsAtOnce = 500
 )
 
-// Lane has the stored messages of the lanes with one name.
+// Lane has the messages of the lanes with one name.
 type Lane struct {
+	// Processed has the newest claims of each database, with their types, the oldest first.
+	Processed []Claim
 	// Retries begin with the messages in front.
 	Retries []waiting.Retry
 	// More says that further messages wait behind them.
 	More bool
 	// Searched is false if no consumer has lanes in a table.
 	Searched bool
+
+	hasLetters bool     // Explanation.Letters has some that were found only by their lane
+	cutIn      []string // the databases that have older claims than Processed
+	unkeptIn   []string // the databases whose table of claims has no columns for lanes
 }
 
-// hasLanes reports whether any consumer keeps messages in table sekali_queued. Other searches report an unavailable inbox.
-func hasLanes(ctx context.Context, s *system.System) bool {
+// hasOthers reports whether the lane has messages whose key is not its name.
+func (l Lane) hasOthers(name string) bool {
+	return l.hasLetters ||
+		slices.ContainsFunc(l.Processed, func(c Claim) bool { return !wire.IsKey(c.Claim.Key, name) }) ||
+		slices.ContainsFunc(l.Retries, func(r waiting.Retry) bool { return !wire.IsKey(r.Label(), name) })
+}
+
+// laneHeaders returns the headers in which the dead letters of the system have their lanes. There are none unless a
+// consumer keeps messages in table sekali_queued. Other searches report an unavailable inbox.
+func laneHeaders(ctx context.Context, s *system.System) (headers []string) {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 	all, err := private.Of(s.Letters).Queues(ctx, nil)
+	if err != nil {
+		return []string{wire.HeaderLane, wire.RecordKey, wire.JMSGroup}
+	}
 
-	return err != nil || slices.ContainsFunc(all, func(q dlq.Status) bool { return queues.TraitsOf(q).DatabaseQueues })
+	for _, q := range all {
+		traits := queues.TraitsOf(q)
+		if traits.DatabaseQueues {
+			headers = append(headers, wire.HeaderLane)
+		}
+		if traits.Log {
+			headers = append(headers, wire.RecordKey)
+		}
+		if traits.Addresses {
+			headers = append(headers, wire.JMSGroup)
+		}
+	}
+	slices.Sort(headers)
+
+	return slices.Compact(headers)
 }
 
 // readLane uses an index. It adds to unknown the databases of which that has no part yet.
@@ -57,40 +90,96 @@ func readLane(ctx context.Context, s *system.System, name string, limit int, unk
 	return Lane{Retries: page.Items, More: page.Next != "", Searched: true}, unknown
 }
 
-// lettersOfLane reads the headers of all letters in these states, because no index has their lanes.
-func lettersOfLane(ctx context.Context, t system.Table, name string, states ...dlq.State) (all []*dlq.Letter, err error) {
-	f := dlq.Filter{States: states, Headers: map[string]string{wire.HeaderLane: name}, Limit: journeyLimit}
-	for l, err := range t.Each(ctx, f, dlq.OldestFirst) {
-		if err != nil {
-			return nil, err
+// lettersOfLane reads the headers of all letters in these states, because no index has their lanes. It returns the oldest
+// first.
+func lettersOfLane(ctx context.Context, t system.Table, name string, headers []string, states ...dlq.State) (all []*dlq.Letter, err error) {
+	for _, header := range headers {
+		f := dlq.Filter{States: states, Headers: map[string]string{header: name}, Limit: journeyLimit}
+		for l, err := range t.Each(ctx, f, dlq.OldestFirst) {
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, l)
 		}
-		all = append(all, l)
 	}
+	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 
-	return all, nil
+	return slices.CompactFunc(all, func(a, b *dlq.Letter) bool { return a.ID == b.ID }), nil
 }
 
-// addLane adds what waits in the lanes of this name. It looks for their open dead letters only if the name is no key.
-func (e *Explanation) addLane(ctx context.Context, s *system.System, name string) {
-	if !hasLanes(ctx, s) {
-		return
-	}
-
+// addLane adds what was processed in the lanes of this name, what waits in them, and their open dead letters. The search
+// for letters is slow, so it is left out if the name is a key, and no other message is known to have it as its lane.
+func (e *Explanation) addLane(ctx context.Context, s *system.System, name string, claims int) {
 	isKey := e.Known()
-	e.Lane, e.Unknown = readLane(ctx, s, name, laneRows, e.Unknown)
-	if isKey {
-		return
+	headers := laneHeaders(ctx, s)
+	if len(headers) > 0 {
+		e.Lane, e.Unknown = readLane(ctx, s, name, laneRows, e.Unknown)
 	}
 
-	for _, t := range s.Tables() {
-		found, err := lettersOfLane(ctx, t, name, dlq.Waiting, dlq.Sending, dlq.Parked)
-		if err == nil {
-			err = e.addLetters(ctx, s, t, found)
+	for _, d := range s.Databases {
+		if d.Inbox == nil || slices.ContainsFunc(e.Unknown, d.Unreachable(system.PartInbox, nil).SamePart) {
+			continue
 		}
-		if err != nil {
+
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := e.Lane.readProcessed(limited, d, name, claims); err != nil {
+			e.Unknown = system.AppendUnknown(e.Unknown, d.Unreachable(system.PartInbox, err))
+		}
+		cancel()
+	}
+
+	if isKey && !e.Lane.hasOthers(name) {
+		e.Lane.unkeptIn = nil
+		return
+	}
+	for _, t := range s.Tables() {
+		if err := e.addLettersOfLane(ctx, s, t, name, headers); err != nil {
 			e.Unknown = system.AppendUnknown(e.Unknown, t.Unreachable(err))
 		}
 	}
+}
+
+func (e *Explanation) addLettersOfLane(ctx context.Context, s *system.System, t system.Table, name string, headers []string) error {
+	found, err := lettersOfLane(ctx, t, name, headers, dlq.Waiting, dlq.Sending, dlq.Parked)
+	found = slices.DeleteFunc(found, func(l *dlq.Letter) bool {
+		return slices.ContainsFunc(e.Letters, func(known Letter) bool { return known.ID == l.ID && known.In == s.Label(t.Name) })
+	})
+	if err != nil || len(found) == 0 {
+		return err
+	}
+
+	e.Lane.hasLetters = true
+	return e.addLetters(ctx, s, t, found)
+}
+
+// readProcessed adds at most limit claims of one database. It uses an index.
+func (l *Lane) readProcessed(ctx context.Context, d system.Database, name string, limit int) error {
+	store, isSQL := inboxlink.Of(d.Inbox).Store.(sqldb.InboxStore)
+	if !isSQL {
+		return nil
+	}
+	if !store.ClaimsTable().Lanes && l.Searched {
+		l.unkeptIn = append(l.unkeptIn, d.Name)
+	}
+
+	claims, err := store.ClaimsOfLane(ctx, name, limit+1)
+	if err != nil || len(claims) == 0 {
+		return err
+	}
+	if len(claims) > limit {
+		claims = claims[:limit]
+		l.cutIn = append(l.cutIn, d.Name)
+	}
+
+	records, err := d.Inbox.Lookup(ctx, claims...)
+	for i, r := range slices.Backward(records) {
+		if r.Found { // or it was purged meanwhile
+			r.Claim = claims[i]
+			l.Processed = append(l.Processed, Claim{r, d.Name})
+		}
+	}
+
+	return err
 }
 
 // MayWaitUnseen returns the consumers in whose retry queues the message may be: they have no claim, and nothing else
@@ -109,7 +198,11 @@ func (e *Explanation) MayWaitUnseen() []string {
 // may be a product or a region, which many customers share.
 func (e *Erased) keepLane(ctx context.Context, s *system.System) {
 	isKey := e.Letters+e.Unsent+e.Sent+e.Held+e.Responses+e.Kept > 0 || len(e.Processed) > 0
-	if isKey || !hasLanes(ctx, s) {
+	if isKey {
+		return
+	}
+	headers := laneHeaders(ctx, s)
+	if len(headers) == 0 {
 		return
 	}
 
@@ -120,7 +213,7 @@ func (e *Erased) keepLane(ctx context.Context, s *system.System) {
 	}
 
 	for _, t := range s.Tables() {
-		found, err := lettersOfLane(ctx, t, e.Key, dlq.States()...)
+		found, err := lettersOfLane(ctx, t, e.Key, headers, dlq.States()...)
 		if err != nil {
 			e.Unknown = system.AppendUnknown(e.Unknown, t.Unreachable(err))
 		}
@@ -130,6 +223,28 @@ func (e *Erased) keepLane(ctx context.Context, s *system.System) {
 	}
 	e.IsLane = e.Kept > 0
 }
+
+// countLanes counts the claims that have the key to erase as their lane, and the claims of its messages that have any lane.
+func (e *Erased) countLanes(ctx context.Context, s *system.System) {
+	for _, d := range s.Databases {
+		if d.Inbox == nil {
+			continue
+		}
+		store, isSQL := inboxlink.Of(d.Inbox).Store.(sqldb.InboxStore)
+		if !isSQL {
+			continue
+		}
+
+		n, err := store.CountLanes(ctx, e.Key, e.storedKeys())
+		e.Lanes += n
+		if err != nil {
+			e.Unknown = system.AppendUnknown(e.Unknown, d.Unreachable(system.PartDatabase, err))
+		}
+	}
+}
+
+// storedKeys returns the key to erase, and the keys of the messages that it has caused.
+func (e *Erased) storedKeys() []string { return slices.Concat(wire.StoredForms(e.Key), e.Caused) }
 
 // eraseHolds opens the lanes that waited for the erased letters, because a hold has the names of its lane and of the
 // letter's key. A running service would do so too, but it may never run again.
@@ -143,7 +258,7 @@ func (e *Erased) eraseHolds(ctx context.Context, d system.Database) error {
 	}
 
 	var keys []string
-	for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
+	for _, key := range e.storedKeys() {
 		keys = append(keys, url.QueryEscape(key))
 	}
 

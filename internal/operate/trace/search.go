@@ -150,6 +150,7 @@ func (e *Explanation) searchText(ctx context.Context, s *system.System, full boo
 		search.rowLimit = rowsBesideKey
 	}
 
+	search.noteLane(s, e.Lane)
 	search.searchKeys(ctx, s, e)
 
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
@@ -39,6 +40,8 @@ const (
 	OmittedNoRanges OmissionReason = "whole-keys"
 	// OmittedHistory: the history has only Count of their entries.
 	OmittedHistory OmissionReason = "more-history"
+	// OmittedLanes: the Tables are claims in a table of the user, which has no columns for lanes.
+	OmittedLanes OmissionReason = "lanes"
 	// OmittedCalls: the Tables have more than Count unfinished calls.
 	OmittedCalls OmissionReason = "calls"
 )
@@ -76,6 +79,9 @@ func (o Omission) String() string {
 		return fmt.Sprintf("the keys of %s were not searched for the text, because their store finds only whole keys", tables)
 	case OmittedHistory:
 		return fmt.Sprintf("the history has only %d entries for each of these: %s", o.Count, tables)
+	case OmittedLanes:
+		return "the lanes of " + tables + " are not stored, because their table lacks the columns sekali_lane and sekali_type: " +
+			"see " + advice.Manual + "guides/adopting.md"
 	case OmittedCalls:
 		return fmt.Sprintf("the text was searched only in the oldest %d of these: %s", o.Count, tables)
 	case OmittedWords:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
@@ -60,6 +61,8 @@ type Retry struct {
 	Key string
 	// Lane is the broker's group or record key, if the message keeps its order.
 	Lane string
+	// Type says which event it is, see identity.TypeLabel.
+	Type string
 
 	// Attempts counts the failed attempts. Error is that of the last run.
 	Attempts     int
@@ -154,6 +157,15 @@ func (d *database) newTimer(row outboxrow.Waiting, detail *Detail) Timer {
 	}
 }
 
+// headerFunc reads the metadata of a row.
+type headerFunc func(name string) string
+
+// Header implements identity.Headers.
+func (f headerFunc) Header(name string) (any, bool) {
+	value := f(name)
+	return value, value != ""
+}
+
 // newRetry leaves out what only the row's lane can tell.
 func (d *database) newRetry(row outboxrow.Waiting, detail *Detail) Retry {
 	inOutbox := row.Name == outboxrow.RetryName
@@ -178,6 +190,8 @@ func (d *database) newRetry(row outboxrow.Waiting, detail *Detail) Retry {
 		Message: m, Queue: outboxrow.Decode(row.Topic), Key: header(outboxrow.RetryKey), Lane: row.Lane,
 		Error: header(wire.HeaderLastError), failed: row.Failed,
 	}
+	route := cmp.Or(header(wire.HeaderRoutingKey), header(wire.MetadataRoutingKey))
+	r.Type = identity.TypeLabel(route, r.Queue, identity.TypeOf(headerFunc(header)))
 	if row.Letter != 0 {
 		r.Letter = &Ref{Database: d.label, ID: row.Letter}
 	}

@@ -10,4 +10,6 @@ type ClaimsTable struct {
 	Schema string
 	// Fingerprint and Content report that it has the columns fingerprint and content_print.
 	Fingerprint, Content bool
+	// Lanes reports that it has the columns sekali_lane and sekali_type.
+	Lanes bool
 }

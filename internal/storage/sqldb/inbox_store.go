@@ -24,6 +24,12 @@ type InboxStore interface {
 	ClaimOwners(ctx context.Context) ([]string, error)
 	// ReadKeys calls read in one read-only transaction, which only ctx limits.
 	ReadKeys(ctx context.Context, read func(KeyReader) error) error
+	// ClaimsOfLane returns the newest claims of all consumers with this lane, the newest first, and without their prints.
+	ClaimsOfLane(ctx context.Context, lane string, limit int) ([]driver.Claim, error)
+	// EraseLanes takes the lane and the type from each claim that has this lane, or one of these stored keys. The claims
+	// stay. It returns how many it has changed, also after an error. CountLanes returns how many it would change.
+	EraseLanes(ctx context.Context, lane string, keys []string) (int64, error)
+	CountLanes(ctx context.Context, lane string, keys []string) (int64, error)
 	// NeverHadKeys reports that a consumer has no claim, call, held message or ordered group, and still has its first
 	// horizon. It returns false if the first horizon is not recorded.
 	NeverHadKeys(ctx context.Context, c driver.Consumer) (bool, error)
@@ -31,7 +37,7 @@ type InboxStore interface {
 	NeverPurged(ctx context.Context, consumer string) (bool, error)
 	// ResponseKeys takes keys in stored form, and returns each key whose claim has a stored body.
 	ResponseKeys(ctx context.Context, consumer string, keys []string) ([]string, error)
-	// CopyClaims gives to the claims of from that it lacks, with their times and fingerprints, unless one of the two
+	// CopyClaims gives to the claims of from that it lacks, with their times, prints and lanes, unless one of the two
 	// rows has changed. It adds the action to the audit log in the same transaction.
 	CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error)
 	// OldestQueued returns when the oldest row of some queues was stored in sekali_queued, or zero if there is none.

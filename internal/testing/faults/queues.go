@@ -3,12 +3,14 @@ package faults
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
@@ -33,10 +35,23 @@ type Subscription struct {
 	Handlers []string
 	// Lane returns the lane of a message, or "" if it has none. It is nil for a consumer without service.Options.Lane.
 	Lane func(msg *message.Message) string
+	// HostLane is service.Config.Lane, or nil. It only names the lanes of claims, because it keeps no order between instances.
+	HostLane func(msg *message.Message) string
 	// Batch reports that they take batches.
 	Batch bool
 	// Calls is nil unless the handler makes calls. The Broker may change it.
 	Calls *calls.Config
+}
+
+// deliveryLane returns the lane that a transport would give a message.
+func (s Subscription) deliveryLane(msg *message.Message) string {
+	switch {
+	case s.Lane != nil:
+		return s.Lane(msg)
+	case s.HostLane != nil:
+		return pump.LaneOf(msg, s.HostLane, slog.New(slog.DiscardHandler))
+	}
+	return ""
 }
 
 // hosted reports whether the handlers are on the application's Watermill router.

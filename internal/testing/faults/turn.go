@@ -164,7 +164,9 @@ func (t *turn) deliver(posts []post, on *instance, redelivered bool) error {
 		c, msg := on.consumers[p.queue], p.msg.Copy()
 		msg.Payload = slices.Clone(msg.Payload)
 		msg.SetContext(withTurn(c.ctx, t))
-		broker.SetDelivery(msg, broker.Delivery{Queue: p.queue, Route: p.route, Redelivered: redelivered, Stopping: stopping})
+		delivery := broker.Delivery{Queue: p.queue, Route: p.route, Redelivered: redelivered, Stopping: stopping}
+		delivery.Lane = c.deliveryLane(msg)
+		broker.SetDelivery(msg, delivery)
 		inbound.From(msg.Context()).Batch = &batch
 		msgs[i] = msg
 		c.out <- msg

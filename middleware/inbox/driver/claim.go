@@ -29,6 +29,10 @@ type Claim struct {
 	// Content identifies the decoded body and the message type, see inbox.Fingerprints. It is opaque, and has at most
 	// 255 bytes. If it is nil, or the store does not keep it, Fingerprint decides alone.
 	Content []byte
+	// Lane is the ordering key of the message, such as an order number, and Type says which event it is, such as its
+	// routing key. Logs and traces show both. If there is a Lane, the SQL stores keep both, so that sekali explain finds
+	// the claim. Neither is compared. A store gets the hash of a text that it could not take as a key.
+	Lane, Type string
 }
 
 // String quotes the key, because it may hold any bytes.

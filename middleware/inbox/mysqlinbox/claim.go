@@ -228,25 +228,12 @@ func (c *claimer) insertion(t sqlstore.Table, cs []driver.Claim, aside string) s
 		if aside != "" {
 			consumer = "IF(" + aside + " IS NULL, NULL, " + consumer + ")"
 		}
-		return "(" + consumer + ", " + text(claim.Key) + ", " + c.clock() +
-			prints(t, binary(claim.Fingerprint), binary(claim.Content)) + ")"
+		return "(" + consumer + ", " + text(claim.Key) + ", " + c.clock() + t.OptionalValues(claim, binary) + ")"
 	})
 }
 
 func insertInto(t sqlstore.Table) string {
-	return "INSERT INTO " + t.Claims + " (consumer_name, message_key, processed_at" +
-		prints(t, "fingerprint", "content_print") + ") VALUES "
-}
-
-// prints continues a list with the items for which the table has a column.
-func prints(t sqlstore.Table, fingerprint, content string) (list string) {
-	if t.Fingerprint {
-		list += ", " + fingerprint
-	}
-	if t.Content {
-		list += ", " + content
-	}
-	return list
+	return "INSERT INTO " + t.Claims + " (consumer_name, message_key, processed_at" + t.OptionalColumns() + ") VALUES "
 }
 
 // prove releases the savepoint. It disappears with the transaction in which it was set: after COMMIT,

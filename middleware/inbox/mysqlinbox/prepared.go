@@ -25,10 +25,11 @@ type preparedClaim struct {
 }
 
 func (c *claimer) prepare(t sqlstore.Table, commit string) *preparedClaim {
-	const name, hash = "CONVERT(UNHEX(?) USING utf8mb4)", "UNHEX(?)" // see digits
+	const name = "CONVERT(UNHEX(?) USING utf8mb4)" // see digits
+	optional := t.OptionalValues(driver.Claim{}, func([]byte) string { return "UNHEX(?)" })
 
 	insert := func(consumer, settings string) string {
-		row := "(" + consumer + ", " + name + ", " + c.clock() + prints(t, hash, hash) + ")"
+		row := "(" + consumer + ", " + name + ", " + c.clock() + optional + ")"
 		return limitWaits(sqlstore.ShortcutWait) + insertInto(t) + row + c.returning(settings)
 	}
 	p := &preparedClaim{
@@ -62,7 +63,7 @@ func (p *preparedClaim) claim(sc *sqlstore.Shortcut, t sqlstore.Table, c driver.
 
 	return block + missing + "EXECUTE " + begin + "; EXECUTE " + insert +
 		" USING " + digits([]byte(c.Consumer)) + ", " + digits([]byte(c.Key)) +
-		prints(t, digits(c.Fingerprint), digits(c.Content)) + ", " + parsedWith + "; " + savepoint + "; END"
+		t.OptionalValues(c, digits) + ", " + parsedWith + "; " + savepoint + "; END"
 }
 
 // end returns the statement that proves and commits the transaction.
@@ -77,7 +78,7 @@ func (p *preparedClaim) end(sc *sqlstore.Shortcut) string {
 
 // arguments returns the arguments of preparedClaim.chained, in hexadecimal as with digits.
 func arguments(t sqlstore.Table, c driver.Claim) []driversql.NamedValue {
-	args := make([]driversql.NamedValue, 0, 4)
+	args := make([]driversql.NamedValue, 0, 2+sqlstore.MaxOptional)
 	add := func(b []byte) {
 		arg := driversql.NamedValue{Ordinal: len(args) + 1}
 		if len(b) > 0 {
@@ -88,11 +89,8 @@ func arguments(t sqlstore.Table, c driver.Claim) []driversql.NamedValue {
 
 	add([]byte(c.Consumer))
 	add([]byte(c.Key))
-	if t.Fingerprint {
-		add(c.Fingerprint)
-	}
-	if t.Content {
-		add(c.Content)
+	for _, value := range t.AppendOptional(make([][]byte, 0, sqlstore.MaxOptional), c) {
+		add(value)
 	}
 	return args
 }

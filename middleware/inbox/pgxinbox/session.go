@@ -92,13 +92,8 @@ func (s *session) begin(c driver.Claim, wait time.Duration) (record driver.Recor
 	add(textLocks)
 	add(textIdle)
 	if c.Key != "" {
-		values := [][]byte{[]byte(c.Consumer), []byte(c.Key), c.Fingerprint, c.Content}
-		if !s.store.table.Fingerprint {
-			values = values[:2]
-		} else if !s.store.table.Content {
-			values = values[:3]
-		}
-		add(textClaim, values...)
+		values := append(make([][]byte, 0, 2+sqlstore.MaxOptional), []byte(c.Consumer), []byte(c.Key))
+		add(textClaim, s.store.table.AppendOptional(values, c)...)
 	} else {
 		batch.ExecParams(s.store.commit.Unclaimed(), nil, nil, nil, nil)
 	}

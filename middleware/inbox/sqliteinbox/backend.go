@@ -81,22 +81,10 @@ func claimAll(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs []driver.Cla
 	limited, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	if len(cs) > 0 {
-		b, columns := bind(), "consumer_name, message_key"
-		if t.Fingerprint {
-			columns += ", fingerprint"
-		}
-		if t.Content {
-			columns += ", content_print"
-		}
+		b := bind()
+		columns := "consumer_name, message_key" + t.OptionalColumns()
 		values := sqlstore.Join(cs, ", ", func(_ int, c driver.Claim) string {
-			row := "(" + b.Text(c.Consumer) + ", " + b.Text(c.Key)
-			if t.Fingerprint {
-				row += ", " + b.Bytes(c.Fingerprint)
-			}
-			if t.Content {
-				row += ", " + b.Bytes(c.Content)
-			}
-			return row + ")"
+			return "(" + b.Text(c.Consumer) + ", " + b.Text(c.Key) + t.OptionalValues(c, b.Bytes) + ")"
 		})
 		records, err = sqlstore.ReadInserted(tx.QueryContext(limited, "INSERT INTO "+t.Claims+" ("+columns+") VALUES "+values+
 			" ON CONFLICT (consumer_name, message_key) DO NOTHING RETURNING message_key, "+processedAt("processed_at"), b.Args...))

@@ -22,7 +22,6 @@ import (
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/propagation"
 	"go.opentelemetry.io/otel/trace"
@@ -31,6 +30,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/internal/spanattr"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -122,7 +122,7 @@ func (s spans) extract(ctx context.Context, metadata message.Metadata) context.C
 func (s spans) start(ctx context.Context, metadata message.Metadata, c inbox.Claim) (context.Context, trace.Span) {
 	return s.telemetry.Tracer().Start(s.extract(ctx, metadata), "handle "+validText(c.Consumer), //nolint:spancheck // the caller ends it
 		trace.WithSpanKind(trace.SpanKindConsumer),
-		trace.WithAttributes(attribute.String("sekali.consumer", validText(c.Consumer)), attribute.String("sekali.key", validText(c.Key))))
+		trace.WithAttributes(spanattr.Of(c)...))
 }
 
 func fail(span trace.Span, err error) {

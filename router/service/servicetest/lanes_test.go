@@ -208,3 +208,18 @@ func TestSendArrivesWithTheRoutingKeyThatIsItsType(t *testing.T) {
 	shop.Deliver(t, servicetest.Send(placed, Order{"o-1", "lamp"}), servicetest.Send(paid, Order{"o-1", "lamp"}))
 	wantJournal(t, shop, "order.placed order.paid")
 }
+
+func TestClaimsHaveTheirLanesAsInProduction(t *testing.T) {
+	t.Parallel()
+	shop := onSQLite(t, storedConfig, func(app *service.App) {
+		service.Handle(app, placed, func(ctx context.Context, o Order) error { return note(ctx, app, o.ID) }, byItem)
+	})
+	shop.Deliver(t, send("apple-1", "apple"))
+
+	const query = "SELECT count(*) FROM processed_messages WHERE sekali_lane = CAST('apple' AS BLOB)"
+	var claims int
+	testkit.Must(t, shop.DB().QueryRowContext(t.Context(), query).Scan(&claims))
+	if claims != 1 {
+		t.Errorf("%d claims have the lane, want 1", claims)
+	}
+}

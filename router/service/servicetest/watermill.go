@@ -55,7 +55,9 @@ func (a *application) prepare(standIn *assembly.StandIn, c *router.Config, route
 		consumer := a.production.Host.Consumer(r.Topic)
 		r.Config.MaxAttempts = maxAttempts
 		observe(r, func(ctx context.Context, _ *assembly.Handler) string { return receiverOf(ctx, consumer) })
-		a.broker.Consumes(hostedSubscription(r, consumer))
+		subscription := hostedSubscription(r, consumer)
+		subscription.HostLane = a.service.Lane
+		a.broker.Consumes(subscription)
 	}
 
 	return nil

@@ -38,6 +38,8 @@ type Preview struct {
 	MessageID string `json:"message_id,omitempty"`
 	// RoutingKey is the key with which it first reached its queue.
 	RoutingKey string `json:"routing_key,omitempty"`
+	// Lane is its ordering key, which is often the order number.
+	Lane string `json:"lane,omitempty"`
 	// BodyStart is the beginning of the body on one line, with its secrets masked. Only a letter without an idempotency
 	// key has it, because nothing else tells such letters apart.
 	BodyStart string `json:"body_start,omitempty"`

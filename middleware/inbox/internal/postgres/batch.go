@@ -3,6 +3,7 @@ package postgres
 import (
 	"encoding/hex"
 	"encoding/json"
+	"strconv"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -33,35 +34,40 @@ func (c SyncCommit) StartBatch(t sqlstore.Table, consumer string, wait time.Dura
 // ClaimAll makes the claims of one consumer that do not exist yet. It returns the key of each, and
 // processed_at in microseconds.
 func ClaimAll(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
+	// Each optional column gets one list of values in hexadecimal. Digits and commas need no quoting.
 	keys := make([]string, len(cs))
-	// Digits and commas need no quoting, which would double their length.
-	prints := make([]byte, 0, len(cs)*(1+2*len(cs[0].Fingerprint)))
-	contents := make([]byte, 0, len(cs)*(1+2*len(cs[0].Content)))
+	values := t.AppendOptional(nil, cs[0])
+	lists := make([][]byte, len(values))
+	for column, value := range values {
+		lists[column] = make([]byte, 0, len(cs)*(1+2*len(value)))
+	}
 	for i, c := range cs {
 		keys[i] = c.Key
-		prints = hex.AppendEncode(append(prints, ','), c.Fingerprint)
-		contents = hex.AppendEncode(append(contents, ','), c.Content)
+		for column, value := range t.AppendOptional(values[:0], c) {
+			lists[column] = hex.AppendEncode(append(lists[column], ','), value)
+		}
 	}
 	text, err := json.Marshal(keys)
 	if err != nil {
 		panic(err) // they are strings
 	}
-	columns, values := "consumer_name, message_key", b.Text(cs[0].Consumer)+", c.key"
-	if t.Fingerprint {
-		columns, values = columns+", fingerprint", values+", decode(c.print, 'hex')"
-	}
-	if t.Content {
-		columns, values = columns+", content_print", values+", decode(c.content, 'hex')"
-	}
-	split := func(list []byte) string {
-		value := "'" + string(list[1:]) + "'"
+
+	selected := b.Text(cs[0].Consumer) + ", c.key"
+	sources := "jsonb_array_elements_text(" + b.Text(string(text)) + "::jsonb)"
+	names := "key"
+	for column, list := range lists {
+		digits := "'" + string(list[1:]) + "'"
 		if len(b.Args) > 0 { // with parameters, the text must stay the same for the statement cache
-			value = b.Text(string(list[1:]))
+			digits = b.Text(string(list[1:]))
 		}
-		return "unnest(string_to_array(" + value + ", ',', ''))"
+
+		name := "value" + strconv.Itoa(column)
+		selected += ", decode(c." + name + ", 'hex')"
+		sources += ", unnest(string_to_array(" + digits + ", ',', ''))"
+		names += ", " + name
 	}
-	return "INSERT INTO " + t.Claims + " (" + columns + ") SELECT " + values +
-		" FROM ROWS FROM (jsonb_array_elements_text(" + b.Text(string(text)) + "::jsonb), " +
-		split(prints) + ", " + split(contents) + ") c (key, print, content)" +
+
+	return "INSERT INTO " + t.Claims + " (consumer_name, message_key" + t.OptionalColumns() + ") SELECT " + selected +
+		" FROM ROWS FROM (" + sources + ") c (" + names + ")" +
 		" ON CONFLICT (consumer_name, message_key) DO NOTHING RETURNING message_key, " + Micros("processed_at")
 }

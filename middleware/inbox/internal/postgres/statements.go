@@ -45,18 +45,15 @@ func Literals() *sqldb.Binder {
 	}
 }
 
-// Execute returns the EXECUTE of a prepared Claim. Its arguments are Values as literals, without the casts.
+// Execute returns the EXECUTE of a prepared Claim. Its arguments are literals, without the casts.
 func Execute(name string, t sqlstore.Table, c driver.Claim) string {
 	text := make([]byte, 0, 512)
 	text = append(text, "EXECUTE "...)
 	text = append(text, name...)
 	text = appendText(append(text, '('), c.Consumer)
 	text = appendText(append(text, ','), c.Key)
-	if t.Fingerprint {
-		text = appendBytes(append(text, ','), c.Fingerprint)
-	}
-	if t.Content {
-		text = appendBytes(append(text, ','), c.Content)
+	for _, value := range t.AppendOptional(make([][]byte, 0, sqlstore.MaxOptional), c) {
+		text = appendBytes(append(text, ','), value)
 	}
 	return string(append(text, ')'))
 }
@@ -122,26 +119,9 @@ func (c SyncCommit) Missing(session string) string {
 }
 
 func insert(b *sqldb.Binder, t sqlstore.Table, c driver.Claim) string {
-	columns := "consumer_name, message_key"
-	if t.Fingerprint {
-		columns += ", fingerprint"
-	}
-	if t.Content {
-		columns += ", content_print"
-	}
-	return "INSERT INTO " + t.Claims + " (" + columns + ") VALUES (" + Values(b, t, c) + ") ON CONFLICT (consumer_name, message_key) DO NOTHING"
-}
-
-// Values are those that Claim binds.
-func Values(b *sqldb.Binder, t sqlstore.Table, c driver.Claim) string {
-	values := b.Text(c.Consumer) + ", " + b.Text(c.Key)
-	if t.Fingerprint {
-		values += ", " + b.Bytes(c.Fingerprint)
-	}
-	if t.Content {
-		values += ", " + b.Bytes(c.Content)
-	}
-	return values
+	values := b.Text(c.Consumer) + ", " + b.Text(c.Key) + t.OptionalValues(c, b.Bytes)
+	return "INSERT INTO " + t.Claims + " (consumer_name, message_key" + t.OptionalColumns() + ") VALUES (" + values +
+		") ON CONFLICT (consumer_name, message_key) DO NOTHING"
 }
 
 // Proof returns a row if the open transaction is the one that made the claim. transaction is its number,

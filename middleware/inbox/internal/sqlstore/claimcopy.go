@@ -10,13 +10,7 @@ import (
 
 // CopyClaims implements sqldb.InboxStore. If a handler claims one of the keys meanwhile, it fails, and copies nothing.
 func (a *Admin) CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error) {
-	columns := "message_key, processed_at"
-	if a.t.Fingerprint {
-		columns += ", fingerprint"
-	}
-	if a.t.Content {
-		columns += ", content_print"
-	}
+	columns := "message_key, processed_at" + a.t.OptionalColumns()
 
 	err = a.writeWithin(ctx, "copy the claims", sqldb.NoTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		copied, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Live says how a database describes the live table of claims, which may be older than Sekali.
@@ -122,7 +123,7 @@ func (l Live) Check(ctx context.Context, db *sql.Tx, t *Table, log *slog.Logger)
 	return columns, errors.Join(errs...)
 }
 
-// checkPrints sets t.Fingerprint and t.Content. It logs the statement for each missing column, because Migrate does not
+// checkPrints notes the optional columns in t. It logs the statement for each missing print, because Migrate does not
 // alter a table that the user made. Only a start reads the columns.
 func (l Live) checkPrints(ctx context.Context, t *Table, columns map[string]Column, log *slog.Logger) {
 	has := func(column, otherwise string) bool {
@@ -137,6 +138,14 @@ func (l Live) checkPrints(ctx context.Context, t *Table, columns map[string]Colu
 	t.Fingerprint = has("fingerprint", "one key with two contents looks like a duplicate, and split claims cannot be marked")
 	hasContent := has("content_print", "JSON is compared byte by byte, and message types are not compared")
 	t.Content = t.Fingerprint && hasContent
+
+	// Most consumers have no lanes, so only sekali explain tells of these columns.
+	holdsBytes := func(column string) bool {
+		c := columns[column]
+		isLongEnough := c.Length == 0 || c.Length >= driver.MaxKeyBytes
+		return slices.Contains([]string{"bytea", "varbinary", "blob"}, strings.ToLower(c.Type)) && isLongEnough
+	}
+	t.Lanes = holdsBytes("sekali_lane") && holdsBytes("sekali_type")
 }
 
 // Each runs a query and calls fn for each row.

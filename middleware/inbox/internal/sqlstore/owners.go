@@ -13,7 +13,7 @@ func (a *Admin) ClaimsTable() sqldb.ClaimsTable {
 	return sqldb.ClaimsTable{
 		Dialect: a.d.Dialect, Name: strings.ToLower(a.t.Name), Quoted: a.t.Claims,
 		Schema:      strings.TrimSuffix(a.t.Actions, quoteOf(a.d.Dialect)(ActionTable)),
-		Fingerprint: a.t.Fingerprint, Content: a.t.Content,
+		Fingerprint: a.t.Fingerprint, Content: a.t.Content, Lanes: a.t.Lanes,
 	}
 }
 

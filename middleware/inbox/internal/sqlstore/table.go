@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Default names.
@@ -30,6 +31,51 @@ type Table struct {
 	Fingerprint bool
 	// Content: it has the column content_print, too.
 	Content bool
+	// Lanes: it has the columns sekali_lane and sekali_type.
+	Lanes bool
+}
+
+// MaxOptional is the number of the columns that a table of the user may lack.
+const MaxOptional = 4
+
+// OptionalColumns continues a list of columns with those optional columns that the table has.
+func (t Table) OptionalColumns() (list string) {
+	if t.Fingerprint {
+		list += ", fingerprint"
+	}
+	if t.Content {
+		list += ", content_print"
+	}
+	if t.Lanes {
+		list += ", sekali_lane, sekali_type"
+	}
+	return list
+}
+
+// AppendOptional appends a claim's value for each of OptionalColumns. Nil is NULL.
+func (t Table) AppendOptional(values [][]byte, c driver.Claim) [][]byte {
+	if t.Fingerprint {
+		values = append(values, c.Fingerprint)
+	}
+	if t.Content {
+		values = append(values, c.Content)
+	}
+
+	switch {
+	case !t.Lanes:
+		return values
+	case c.Lane == "":
+		return append(values, nil, nil)
+	}
+	return append(values, []byte(c.Lane), []byte(c.Type))
+}
+
+// OptionalValues continues a list of values with those for OptionalColumns. write returns the SQL for one value.
+func (t Table) OptionalValues(c driver.Claim, write func(value []byte) string) (list string) {
+	for _, value := range t.AppendOptional(make([][]byte, 0, MaxOptional), c) {
+		list += ", " + write(value)
+	}
+	return list
 }
 
 // Prints selects the fingerprint and the content print of the claim p, with null for a missing column.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
@@ -38,6 +40,7 @@ func TestTheWatermillMiddlewareHasTracesMetricsAndAConsole(t *testing.T) {
 	router := message.NewDefaultRouter(nil)
 	db := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 	c := service.Config{Name: "shop", Hooks: metrics.Hooks(), AllowLoss: service.LossOnRestart, Logger: new(testkit.Log).Logger()}
+	c.Lane = func(*message.Message) string { return "order-1234" }
 	once, err := middleware.Attach(t.Context(), router, sqliteinbox.Database(db, sqliteinbox.Config{}), otelservice.Instrument(telemetry, c))
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = once.Close() })
@@ -67,6 +70,13 @@ func TestTheWatermillMiddlewareHasTracesMetricsAndAConsole(t *testing.T) {
 		"handle stock", "handle stock", "handle stock failed", "handle stock failed", "handle stock failed", "publish reserved",
 	}
 	testkit.Until(t, "all spans have ended", func() bool { return len(spans.Ended()) >= len(want) })
+	for _, span := range spans.Ended() {
+		isLabelled := slices.Contains(span.Attributes(), attribute.String("sekali.lane", "order-1234")) &&
+			slices.Contains(span.Attributes(), attribute.String("sekali.type", "orders"))
+		if span.Name() == "handle stock" && !isLabelled {
+			t.Errorf("a span lacks its lane or type: %v", span.Attributes())
+		}
+	}
 	var names []string
 	for _, s := range spans.Ended() {
 		name := s.Name()
@@ -90,7 +100,11 @@ func TestTheWatermillMiddlewareHasTracesMetricsAndAConsole(t *testing.T) {
 	}
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(metrics, sekaliprom.Ready(once.Ready))
-	testkit.Says(t, get(promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), "/"), "sekali_ready 1",
+	exposed := get(promhttp.HandlerFor(registry, promhttp.HandlerOpts{}), "/")
+	if strings.Contains(exposed, "order-1234") {
+		t.Errorf("a metric has the lane:\n%s", exposed)
+	}
+	testkit.Says(t, exposed, "sekali_ready 1",
 		`outcome="processed"} 1`, `outcome="duplicate"} 1`, `outcome="failed"} 3`, `{cause="handler",consumer="stock"} 1`)
 
 	testkit.Until(t, "the letter is stored", func() bool { return testkit.Count(t, db, "SELECT count(*) FROM sekali_dead_letters") == 1 })
