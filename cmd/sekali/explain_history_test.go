@@ -152,7 +152,7 @@ func TestExplainFindsAPartOfAKeyInEachPlace(t *testing.T) {
 			s.call("explain", "77").wants(exitDone, "z|77").lacks("Partial")
 			s.process("tenants", "y|1")
 			partial := s.call("explain", "77").wants(exitFailed, "tenants have more than 200").lacks("z|77")
-			s.call(partial.pasted("sekali explain")...).wants(exitFailed, "z|77").lacks("Partial")
+			s.call(partial.pasted("sekali explain")...).wants(exitDone, "z|77").lacks("Partial")
 			s.call("explain", "1078").wants(exitDone, "1078|1").lacks("Partial") // it is a first part
 		})
 	}
