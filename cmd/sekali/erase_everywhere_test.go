@@ -194,7 +194,7 @@ func (s *customerShop) addHandlers() {
 	app := s.app
 	topic := func(name string) service.Topic[customerOrder] { return service.Topic[customerOrder]{Name: name} }
 	byID := service.Options{Key: "json:/id"}
-	inLanes := service.Options{Key: "json:/id", Lane: "json:/name"}
+	inLanes := service.Options{Key: "json:/id", Lane: "json:/name", IndependentLanes: true}
 	accept := func(context.Context, customerOrder) error { return nil }
 	refuse := func(_ context.Context, o customerOrder) error {
 		return inbox.Permanent(errors.New(o.Name + " is blocked"))

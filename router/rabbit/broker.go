@@ -32,6 +32,7 @@ var (
 
 	_ port.ConsumerSetter   = (*transport)(nil)
 	_ port.Binder           = (*transport)(nil)
+	_ port.Unbinder         = (*transport)(nil)
 	_ port.KeyLaner         = (*transport)(nil)
 	_ port.SoleReaderFinder = (*transport)(nil)
 	_ port.WireFormer       = (*transport)(nil)

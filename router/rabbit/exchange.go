@@ -66,6 +66,13 @@ func (l *link) declareExchange(ctx context.Context, topics Topics, topic string,
 	return "", fmt.Errorf("declare exchange %q as %s: %w", name, topics.ExchangeKind, explainDenied(err))
 }
 
+// Unbind implements port.Unbinder.
+func (b *transport) Unbind(ctx context.Context, queue string, binding wire.Route) error {
+	return b.consume.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+		return ch.QueueUnbind(queue, binding.Key, binding.Exchange, nil)
+	})
+}
+
 func (l *link) findExchange(ctx context.Context, name string) error {
 	return l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error { return lookForExchange(ch, name) })
 }

@@ -51,6 +51,10 @@ type Config struct {
 	Exchange string
 	// Queue names the shared queue of Exchange, and its consumer. Defaults to Name.
 	Queue string
+	// Unbind names the topics of Exchange whose handlers of Handle were removed. Their events are skipped, and the shared queue
+	// loses their bindings when no other release has such a handler. With NoDeclare, the operators remove the bindings.
+	// Defaults to none: Run refuses a release that leaves a binding without a handler, unless it has Options.IgnoreOtherTypes.
+	Unbind []string
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
 	// and consumers. On RabbitMQ it is short for rabbit.PubSub(Name) in Router.Topics. It makes virtual topics on
 	// ActiveMQ, and multicast addresses on Artemis. Defaults to false: a topic is one queue, except on Kafka and with
@@ -176,6 +180,9 @@ func (c Config) check(db inbox.Database) error {
 	}
 	if c.Queue != "" && c.Exchange == "" {
 		errs = append(errs, errors.New("Queue is the queue of an exchange: set Exchange, or name the queue in Topic.Name"))
+	}
+	if len(c.Unbind) > 0 && c.Exchange == "" {
+		errs = append(errs, errors.New("Unbind removes bindings of an exchange: set Exchange, or remove Unbind"))
 	}
 	if c.NoDeclare && c.Router.Topology != nil {
 		errs = append(errs, errors.New("NoDeclare leaves the queues to operators, but Router.Topology declares them: "+

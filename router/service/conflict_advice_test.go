@@ -78,3 +78,60 @@ func TestTheLetterOfAConflictNamesTheRemedy(t *testing.T) {
 		testkit.Says(t, cause, "set Config.Router.Stack.Fingerprint to", `"sent_at"`)
 	})
 }
+
+func TestTheLetterOfAnOrdersSecondEventNamesBothTypesAndTheRule(t *testing.T) {
+	t.Parallel()
+	const byRoute = "header:amqp-routing-key"
+	placed := service.Topic[orderEvent]{Name: "order.placed"}
+	paid := service.Topic[orderEvent]{Name: "order.paid"}
+	typed := []service.Topic[orderEvent]{{Name: "orders", Type: placed.Name}, {Name: "orders", Type: paid.Name}}
+	keys := []service.Topic[orderEvent]{placed, paid}
+	both := `"order.paid", and the first one had "order.placed"`
+
+	for name, c := range map[string]struct {
+		exchange, key string
+		handled, sent []service.Topic[orderEvent]
+		types, joined string
+	}{
+		"routing keys": {"events", "json:/order", keys, keys, both, "join(json:/order, " + byRoute + ")"},
+		"a pattern": {
+			"events", "join(json:/order, json:/n), message-id", []service.Topic[orderEvent]{{Name: "order.*"}}, keys, both,
+			"join(json:/order, json:/n, " + byRoute + "), join(message-id, " + byRoute + ")",
+		},
+		"types": {"", "json:/order", typed, typed, both, "join(json:/order, header:amqp-type)"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			run := func(key string, letters int) (cause string) {
+				db := sqlite(t)
+				app := open(t, db, service.InProcess, service.Config{Name: "shop", Exchange: c.exchange})
+				for _, topic := range c.handled {
+					service.Handle(app, topic, func(context.Context, orderEvent) error { return nil }, service.Options{Key: key})
+				}
+				start(t, app)
+				for _, topic := range c.sent {
+					testkit.Must(t, emit(t, app, topic, orderEvent{"a", 1}))
+				}
+
+				until(t, "both events are done", func() bool {
+					return count(t, db.Pool, "sekali_dead_letters") == letters && count(t, db.Pool, "processed_messages") == 2-letters
+				})
+				_ = db.Pool.QueryRow("SELECT error_text FROM sekali_dead_letters").Scan(&cause)
+				return cause
+			}
+
+			testkit.Says(t, run(c.key, 1), c.types, `set Options.Key to "`+c.joined+`"`)
+			run(c.joined, 0)
+		})
+	}
+}
+
+func TestTheLetterOfAConflictNamesATypeFromThatTheClaimDoesNotShow(t *testing.T) {
+	t.Parallel()
+	s := newTypedShop(t, "header:kind")
+	s.sendAs("placed", `{"order":"a"}`)
+	s.sendAs("paid", `{"order":"a"}`)
+
+	letter := (&exchangeShop{storedShop: s.storedShop}).onlyLetter(s.app)
+	testkit.Says(t, letter.Error, `another type than "paid"`, `"join(json:/order, header:kind)"`)
+}

@@ -28,6 +28,15 @@ var (
 // routeOf is for a service with an Exchange.
 func (c Config) routeOf(topic string) wire.Route { return wire.ParseRoute(topic, c.Exchange) }
 
+// topicOf is the inverse of routeOf. It names the exchange only if that is another one.
+func (c Config) topicOf(r wire.Route) string {
+	if r.Exchange == c.Exchange {
+		return r.Key
+	}
+
+	return r.String()
+}
+
 // exchangeTopics translates Exchange and Queue for RabbitMQ. A call or a batch has a queue to itself, with the name that
 // rabbit.TopicExchange gives it.
 func (c Config) exchangeTopics() rabbit.Topics {
@@ -82,15 +91,13 @@ func (c Config) bind(r *route, h *handler, hasOwnType bool) error {
 
 	h.binding = binding
 	h.isPattern = binding.IsPattern()
-	h.Type = binding.String()
-	if binding.Exchange == c.Exchange {
-		h.Type = binding.Key
-	}
+	h.Type = c.topicOf(binding)
 	h.optional = false
 	h.typeFrom = routingKeyRule
 	r.Topic = c.Queue
 	r.queue.topic = c.Queue
 	r.queue.shared = true
+	r.queue.unbound = c.unbound()
 
 	return nil
 }
@@ -126,8 +133,8 @@ func (q *queue) handlersByRoute(m inbox.Message) ([]*handler, error) {
 	}
 
 	exchanges := q.exchangesWhere(func(b wire.Route) bool { return b.Key == arrived.Key })
-	if len(exchanges) == 0 && arrived.Exchange != "" { // the default exchange passes nothing on
-		exchanges = q.exchangesWhere(func(b wire.Route) bool { return wire.Matches(b.Key, arrived.Key) })
+	if len(exchanges) == 0 && !anyDelivers(q.leftover, arrived) && !anyDelivers(q.unbound, arrived) {
+		exchanges = q.exchangesThatMayPassOn(arrived)
 	}
 
 	switch len(exchanges) {
@@ -139,6 +146,33 @@ func (q *queue) handlersByRoute(m inbox.Message) ([]*handler, error) {
 
 	return nil, unfit(fmt.Errorf("the message was published as %.200q, and RabbitMQ does not say which of the exchanges %q "+
 		"has passed it on: add a handler whose topic names the exchange %.200q", arrived, exchanges, arrived.Exchange))
+}
+
+// exchangesThatMayPassOn returns the exchanges whose bindings would deliver the events of a route, if they got them.
+func (q *queue) exchangesThatMayPassOn(r wire.Route) []string {
+	if r.Exchange == "" { // the default exchange cannot be bound to another
+		return nil
+	}
+
+	return q.exchangesWhere(func(b wire.Route) bool { return wire.Matches(b.Key, r.Key) })
+}
+
+// ignoresRoute is ignores for the shared queue. An event of a removed handler is not ignored if it may just as well have been
+// passed on to a pattern of another exchange.
+func (q *queue) ignoresRoute(r wire.Route) bool {
+	isDeclared := q.options.IgnoreOtherTypes || anyDelivers(q.unbound, r)
+	return isDeclared && len(q.exchangesThatMayPassOn(r)) == 0
+}
+
+// errNoHandlerAt explains the dead letter of a route without handlers.
+func (q *queue) errNoHandlerAt(r wire.Route) error {
+	if exchanges := q.exchangesThatMayPassOn(r); len(exchanges) > 0 {
+		return fmt.Errorf("the message was published as %.200q, whose handler was removed, but %q may have passed it on: let "+
+			"Config.Unbind remove the old binding, take it out of Unbind again, and then discard or redrive the letter", r, exchanges)
+	}
+
+	return fmt.Errorf("the message has the routing key %.200q, and the handlers of queue %q take %q: add a handler for it, "+
+		"remove its binding with Config.Unbind, or set Options.IgnoreOtherTypes", r.Key, q.topic, q.kinds())
 }
 
 // exchangesWhere returns the exchanges of some of the handlers' bindings, each once.

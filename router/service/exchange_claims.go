@@ -55,7 +55,7 @@ func (a *App) recordBindings(ctx context.Context) error {
 		return nil
 	}
 
-	if _, err := a.swapBindings(ctx, map[string][]string{a.sharedConsumer(): r.Bound}); err != nil {
+	if _, err := a.swapBindings(ctx, map[string][]string{a.sharedConsumer(): r.recordedBindings()}); err != nil {
 		return fmt.Errorf("run: record the bindings of queue %q: %w", r.Topic, err)
 	}
 

@@ -1,11 +1,13 @@
 package service_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -252,4 +254,38 @@ func TestAnEventThatAnotherExchangePassesOnReachesItsHandlers(t *testing.T) {
 
 	s.sendTo("till", "order.lost", "a", 4)
 	testkit.Says(t, s.onlyLetter(app).Error, `exchanges ["events" "legacy"]`, `names the exchange "till"`)
+}
+
+func TestSeveralHandlersLoseNoUpdateAlthoughOneSkips(t *testing.T) {
+	t.Parallel()
+	const events = 20
+	s := newExchangeShop(t)
+	s.config.Concurrency = 4
+	s.config.Router.Stack.Delays = []time.Duration{time.Millisecond}
+	s.options = service.Options{}
+	testkit.Exec(t, s.db, "CREATE TABLE stock (id INT PRIMARY KEY, n INT); INSERT INTO stock VALUES (1, 0)")
+
+	app := s.open()
+	increment := func(result error) func(context.Context, orderEvent) error {
+		return func(ctx context.Context, _ orderEvent) error {
+			var n int
+			if err := app.DB().QueryRowContext(ctx, "SELECT n FROM stock WHERE id = 1").Scan(&n); err != nil {
+				return err
+			}
+			_, err := app.DB().ExecContext(ctx, "UPDATE stock SET n = $1 WHERE id = 1", n+1)
+			return cmp.Or(err, result)
+		}
+	}
+	s.add(app, "all order.#", increment(inbox.Skip))
+	s.add(app, "order.placed", increment(nil))
+	s.add(app, "all #", increment(nil))
+	start(t, app)
+
+	for n := range events {
+		s.sendTo("events", "order.placed", "a", n)
+	}
+	s.await(2*events, "effects")
+	if n := testkit.Count(t, s.db, "SELECT n FROM stock"); n != 2*events {
+		t.Errorf("the stock is %d, want %d", n, 2*events)
+	}
 }

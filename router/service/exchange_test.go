@@ -189,17 +189,6 @@ func TestKeyByAndFingerprintByFollowTheRoutingKey(t *testing.T) {
 	}
 }
 
-func TestABindingWithoutAHandlerStaysAndMakesLetters(t *testing.T) {
-	t.Parallel()
-	s := newExchangeShop(t)
-	start(t, s.handling("order.placed", "order.paid"))()
-	app := s.handling("order.placed")
-	start(t, app)
-
-	s.sendTo("events", "order.paid", "a", 1)
-	testkit.Says(t, s.onlyLetter(app).Error, `routing key "order.paid"`, "add a handler", "remove its binding", "IgnoreOtherTypes")
-}
-
 func TestARollingDeployAddsAPatternOnANewExchangeWithoutALetter(t *testing.T) {
 	t.Parallel()
 	s := newExchangeShop(t)
@@ -307,21 +296,4 @@ func TestATopicThatIsNamedAfterItsQueueDoesNotPublish(t *testing.T) {
 	placed := service.Topic[orderEvent]{Name: "stock", Type: "order.placed", TypeFrom: "header:amqp-routing-key"}
 
 	failsWith(t, emit(t, app, placed, orderEvent{}), `routing key "order.placed"`, "Config.Exchange")
-}
-
-func TestOneLaneRuleOnTwoQueuesIsReported(t *testing.T) {
-	t.Parallel()
-	for exchange, warns := range map[string]bool{"": true, "events": false} {
-		var log testkit.Log
-		app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", Exchange: exchange, Logger: log.Logger()})
-		for _, name := range []string{"created", "cancelled"} {
-			service.Handle(app, service.Topic[Order]{Name: name}, ignore, service.Options{Lane: "json:/id"})
-		}
-		testkit.Must(t, app.Start(t.Context())) // unlike Ready, it waits for the warnings
-		testkit.Must(t, app.Stop(t.Context()))
-
-		if warned := log.Count("set Config.Exchange") > 0; warned != warns {
-			t.Errorf("with the exchange %q, the log is:\n%s", exchange, &log)
-		}
-	}
 }

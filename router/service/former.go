@@ -9,9 +9,12 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -41,7 +44,7 @@ func (a *App) checkOtherServices(known registry, added []route) error {
 // checkFormerQueues refuses to leave claims behind in a consumer that has no handler any more. A queue's name is its
 // consumer's, so that happens after a change of the topic, the broker, PubSub or Topics. A renamed topic looks like the
 // exchange of one handler for another, so that exchange must be declared.
-func (a *App) checkFormerQueues(known registry, added []route) error {
+func (a *App) checkFormerQueues(ctx context.Context, known registry, added []route) error {
 	var moves []error
 	var unhandled []string
 	for _, c := range known.consumers {
@@ -50,7 +53,7 @@ func (a *App) checkFormerQueues(known registry, added []route) error {
 			continue
 		}
 
-		if !known.retired.Has(c.Name) {
+		if !known.retired.Has(c.Name) && !a.isUnused(ctx, c) {
 			unhandled = append(unhandled, c.Name)
 		}
 		for _, r := range added {
@@ -70,11 +73,41 @@ func (a *App) checkFormerQueues(known registry, added []route) error {
 	}
 
 	queues := a.queuesOf(added)
+	rename := renameCommand(onlyOr(unhandled, "OLD"), onlyOr(queues, "NEW"))
+	if a.anyRuns(ctx, unhandled) {
+		return fmt.Errorf("run: the queues %q are new, and another process runs %q, which have no handler here: if that process "+
+			"stays, add %[2]q to Alongside in service.Config; if a new queue replaces one of these, it would not recognise "+
+			"duplicates, so drain the old one, pause its consumer, and run: %s", queues, unhandled, rename)
+	}
 
 	return fmt.Errorf("run: the new queues %q would not recognise duplicates of the messages of %q, which have no handler "+
 		"here: if a new queue replaces one of these, drain the old one, pause its consumer, and run: %s (if none does, "+
 		"add %[2]q to Alongside in service.Config instead, or retire each removed one with sekali inbox retire)",
-		queues, unhandled, renameCommand(onlyOr(unhandled, "OLD"), onlyOr(queues, "NEW")))
+		queues, unhandled, rename)
+}
+
+// isUnused reports that a consumer has never had a claim, and has no stored message. A successor would then lack nothing.
+func (a *App) isUnused(ctx context.Context, c inbox.Consumer) bool {
+	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.InboxStore)
+	if !ok {
+		return false
+	}
+	if never, err := store.NeverHadKeys(ctx, c); !never || err != nil {
+		return false
+	}
+
+	_, queue := wire.SplitQueueName(c.Queue)
+	oldest, err := store.OldestQueued(ctx, []string{queue, c.Name})
+
+	return oldest.IsZero() && err == nil
+}
+
+// anyRuns reports whether a process sends heartbeats for one of some consumers.
+func (a *App) anyRuns(ctx context.Context, consumers []string) bool {
+	processes, _ := a.inbox.Processes(ctx)
+	return slices.ContainsFunc(processes, func(p inbox.Process) bool {
+		return history.Running(p) && slices.Contains(consumers, p.Consumer)
+	})
 }
 
 func renameCommand(from, to string) string {
@@ -100,12 +133,19 @@ func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []r
 	var unhandled []string
 	for _, c := range known.consumers {
 		mayBeOurs := c.Queue != "" && (c.Service == a.config.Name || c.Service == "")
-		if mayBeOurs && !a.handles(c) && !slices.Contains(a.pendingConsumers, c.Name) && !known.retired.Has(c.Name) && !slices.Contains(a.config.Alongside, c.Name) {
+		isHandled := a.handles(c) || slices.Contains(a.pendingConsumers, c.Name)
+		isDeclared := known.retired.Has(c.Name) || slices.Contains(a.config.Alongside, c.Name)
+		if mayBeOurs && !isHandled && !isDeclared && !a.isUnused(ctx, c) {
 			unhandled = append(unhandled, c.Name)
 		}
 	}
 	if len(unhandled) == 0 {
 		return nil
+	}
+	if a.anyRuns(ctx, unhandled) {
+		return fmt.Errorf("run: the consumers %q are new, and %q have no handler here, but run in another process: if that "+
+			"process stays, add %[2]q to Config.Alongside; if a handler was renamed, it would run duplicates, so set its former "+
+			"name as its Consumer in Config.Handlers", a.queuesOf(added), unhandled)
 	}
 
 	return fmt.Errorf("run: the consumers %q are new, and %q have no handler, so a renamed handler would run duplicates: "+

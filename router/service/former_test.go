@@ -114,7 +114,7 @@ func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
 				return app
 			}
 
-			start(t, appOf(c.from))()
+			runWithClaims(t, appOf(c.from))()
 			mentions(t, refusalOf(t, appOf(c.to)), c.refusal)
 		})
 	}
@@ -129,6 +129,19 @@ func shopOn(t *testing.T, db inbox.Database, url string, c service.Config, topic
 	}
 
 	return app
+}
+
+// runWithClaims starts a service, and gives each consumer of its database a claim.
+func runWithClaims(t *testing.T, app *service.App) (stop func()) {
+	stop = start(t, app)
+	consumers, err := app.Inbox().Consumers(t.Context())
+	testkit.Must(t, err)
+	for _, c := range consumers {
+		_, err := app.Inbox().Do(t.Context(), inbox.Claim{Consumer: c.Name, Key: "first"}, func(context.Context) error { return nil })
+		testkit.Must(t, err)
+	}
+
+	return stop
 }
 
 func withTopics(topics rabbit.Topics) service.Config {
@@ -184,7 +197,7 @@ func TestANewConsumerBesideAnUnreadOneMustBeDeclared(t *testing.T) {
 	db := sqlite(t)
 	url := testkit.NewVirtualHost(t)
 	start(t, shopOn(t, db, url, ownQueueNames(), "a"))()
-	start(t, shopOn(t, db, url, ownQueueNames(), "a", "b"))()
+	runWithClaims(t, shopOn(t, db, url, ownQueueNames(), "a", "b"))()
 
 	renamed := refusalOf(t, shopOn(t, db, url, ownQueueNames(), "a", "c"))
 	mentions(t, renamed, "would not recognise duplicates", "sekali inbox rename 'q-B' 'q-C'", "Alongside")
@@ -216,7 +229,7 @@ func TestOnRabbitMQAnotherNameOrQueueOfAServiceIsRefused(t *testing.T) {
 func TestAMoveFromQueuesOfUnknownTopicsMustBeDeclared(t *testing.T) {
 	t.Parallel()
 	db, url, moves, added := sqlite(t), testkit.ActiveMQURL(t), testkit.Name(t), testkit.Name(t)
-	start(t, shopOn(t, db, testkit.NewVirtualHost(t), ownQueueNames(), "a", "b"))()
+	runWithClaims(t, shopOn(t, db, testkit.NewVirtualHost(t), ownQueueNames(), "a", "b"))()
 	var c service.Config
 	refused := func(parts ...string) {
 		t.Helper()
@@ -252,4 +265,47 @@ func TestOneStartPrintsTheCommandsForAllMovedQueues(t *testing.T) {
 		testkit.Must(t, err)
 	}
 	start(t, shopOn(t, db, url, c, topics...))
+}
+
+func TestAServiceCanHaveAWorkerForEachQueue(t *testing.T) {
+	t.Parallel()
+	type worker func(t *testing.T, db inbox.Database, topic string, c service.Config) *service.App
+	url := testkit.NewVirtualHost(t)
+
+	for name, open := range map[string]worker{
+		"Handle": func(t *testing.T, db inbox.Database, topic string, c service.Config) *service.App {
+			return shopOn(t, db, url, c, topic)
+		},
+		"Watermill": func(t *testing.T, db inbox.Database, topic string, c service.Config) *service.App {
+			a := newApplication(t, db, c)
+			a.router.AddConsumerHandler(topic, topic, a.pubSub, a.write)
+			return a.App
+		},
+	} {
+		t.Run(name+" on a new database", func(t *testing.T) {
+			t.Parallel()
+			db := sqlite(t)
+			start(t, open(t, db, "orders", service.Config{}))
+			start(t, open(t, db, "mails", service.Config{}))
+		})
+
+		t.Run(name+" beside a worker with claims", func(t *testing.T) {
+			t.Parallel()
+			db := sqlite(t)
+			stop := runWithClaims(t, open(t, db, "bills", service.Config{}))
+			firstAdvice := func() string {
+				text := fmt.Sprint(open(t, db, "parcels", service.Config{}).Start(t.Context()))
+				first, _, _ := strings.Cut(text, "Alongside")
+				testkit.Says(t, text, `["bills"]`, "Alongside", "duplicates")
+				return first
+			}
+
+			if advice := firstAdvice(); strings.Contains(advice, "duplicates") {
+				t.Errorf("beside a running worker, the error begins with a rename: %s", advice)
+			}
+			stop()
+			testkit.Says(t, firstAdvice(), "duplicates")
+			start(t, open(t, db, "parcels", service.Config{Alongside: []string{"bills"}}))
+		})
+	}
 }

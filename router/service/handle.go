@@ -53,6 +53,9 @@ type Options struct {
 	// on. One instance at a time then reads the queue. A message in which the rule finds nothing becomes a dead letter. It
 	// needs RabbitMQ, by its URL or with package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
 	Lane string
+	// IndependentLanes declares that this queue's messages may overtake the messages of other queues with the same Lane, or be
+	// overtaken by them. Defaults to false: Run refuses two such queues, because a lane keeps the order only within one.
+	IndependentLanes bool
 	// PassDeadLetters lets the later messages of a lane run when one has become a dead letter. A redrive then runs the
 	// letter after them. Setting it opens the lanes that wait already, and leaves their letters as they are.
 	//
@@ -66,9 +69,9 @@ type Options struct {
 	// its own place in the lane, so edit the letter to keep the order. No lane opens during a disaster recovery.
 	//
 	// A lane belongs to one consumer, so the same key goes on in another topic. A letter holds nothing if its key was
-	// processed, as with a conflict, if it is a tombstone that no handler takes, if its lane is [WholeQueue], or if the
-	// broker has made it, as when a TTL ends. A crash or a failed write can make a message a letter again before the redrive
-	// of its first letter has run. Redrive that second letter too, which only resolves it.
+	// processed, as with a conflict, if no running release has a handler for its type or tombstone, if its lane is
+	// [WholeQueue], or if the broker has made it, as when a TTL ends. A crash or a failed write can make a message a letter
+	// again before the redrive of its first letter has run. Redrive that second letter too, which only resolves it.
 	//
 	// Defaults to false: a lane waits behind its dead letter, see docs/guides/ordering.md.
 	PassDeadLetters bool

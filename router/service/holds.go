@@ -10,7 +10,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
+	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -57,7 +60,7 @@ func (a *App) holdLanes(ctx context.Context, routes []route) error {
 		err := tablequeue.Of(a.broker).Hold(ctx, queue, tablequeue.Holds{
 			DeadLetterQueue: a.deadLetterQueues(queue)[0],
 			Store:           letter.HoldsOf(a.letters).Store,
-			Exempt:          r.queue.holdsNothing,
+			Exempt:          a.dispatcherOf(r.queue).holdsNothing,
 		})
 		if err != nil {
 			return fmt.Errorf("handle %q: its lanes cannot wait behind a dead letter, which they do unless you set "+
@@ -68,13 +71,48 @@ func (a *App) holdLanes(ctx context.Context, routes []route) error {
 	return nil
 }
 
-// holdsNothing reports whether a lane goes on past a dead letter. One letter must not stop a whole queue. And a tombstone
-// that no handler takes shows a missing declaration, which would otherwise stop every key that was ever deleted.
-func (q *queue) holdsNothing(lane string, dead *message.Message) bool {
+// holdsNothing reports whether a lane goes on past a dead letter. One letter must not stop a whole queue. And a tombstone or
+// a type that no handler takes shows a missing declaration, which would otherwise stop every key that has such a message.
+func (d *dispatcher) holdsNothing(lane string, dead *message.Message) bool {
 	m := viewOf(dead)
-	isTombstone := letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: q}, m)
+	if lane == WholeQueue {
+		return true
+	}
+	if letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: d.queue}, m) {
+		return d.tombstones == nil
+	}
 
-	return lane == WholeQueue || isTombstone && q.tombstones == nil
+	subjects := d.missingHandlers(dead)
+	if len(subjects) == 0 {
+		return false
+	}
+	other, err := d.Find(dead.Context(), subjects)
+
+	return err == nil && other != releases.Running
+}
+
+// missingHandlers returns the subjects of a dead letter whose type has no handler in this release. A message without a
+// readable type may be meant for any handler.
+func (d *dispatcher) missingHandlers(dead *message.Message) []releases.Subject {
+	// A CQRS handler may take types that it has not declared, so only the processor's own error shows that none did.
+	if d.watermillTopics != nil && watermillcheck.IsUnknownEvent(dead.Metadata[wire.HeaderReason]) {
+		if d.declared == nil {
+			return []releases.Subject{releases.AnyType}
+		}
+		kind, _ := d.declared.typeOf(viewOf(dead))
+		return []releases.Subject{releases.Type(kind)}
+	}
+
+	routed := dead.Copy() // a letter has its route under other names than a delivery
+	setDefault(routed, wire.MetadataExchange, dead.Metadata[wire.HeaderExchange])
+	setDefault(routed, wire.MetadataRoutingKey, dead.Metadata[wire.HeaderRoutingKey])
+
+	kind, err := d.typeOf(viewOf(routed))
+	if kind == "" || err != nil || d.find(kind) != nil {
+		return nil
+	}
+
+	return []releases.Subject{releases.Type(kind), releases.AnyType}
 }
 
 // openLanes starts the job that lets the held lanes of routes go on.

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -102,31 +101,42 @@ func (a *App) laneAlternative() string {
 	return "this transport cannot give a queue to one instance at a time: remove Lane, number the messages, and set Options.Order"
 }
 
-// reportSplitLanes warns of queues that have the same lane rule. The events of one order may then be split between them,
-// and overtake each other. But the queues may just as well be independent, so the start goes on.
-func (a *App) reportSplitLanes(ctx context.Context) {
+// checkSplitLanes refuses queues that have the same lane rule, because the events of one order may be split between them, and
+// overtake each other. Watermill handlers of the same topics each get all events.
+func (a *App) checkSplitLanes() error {
 	byRule := make(map[string][]route)
 	for _, r := range a.routes {
-		if r.queue.lane != nil && r.queue.options.Lane != WholeQueue && r.Single != nil {
+		o := r.queue.options
+		if r.queue.lane != nil && o.Lane != WholeQueue && !o.IndependentLanes {
 			rule := r.queue.lane.String()
 			byRule[rule] = append(byRule[rule], r)
 		}
 	}
 
+	var errs []error
 	for _, rule := range slices.Sorted(maps.Keys(byRule)) {
 		routes := byRule[rule]
 		readsOtherTopics := func(r route) bool {
-			return !a.hostsRouter() || !slices.Equal(r.queue.watermillTopics, routes[0].queue.watermillTopics)
+			own, first := r.queue.watermillTopics, routes[0].queue.watermillTopics
+			return !a.hostsRouter() || len(own) != len(first) || len(without(own, first)) > 0
 		}
-		if !slices.ContainsFunc(routes[1:], readsOtherTopics) {
-			continue
+		if slices.ContainsFunc(routes[1:], readsOtherTopics) {
+			errs = append(errs, fmt.Errorf("run: the queues %q have the Lane %q, but a lane keeps the order only within one "+
+				"queue: if their messages must not overtake each other, %s; otherwise set Options.IndependentLanes",
+				a.queuesOf(routes), rule, a.howToJoinQueues()))
 		}
-
-		oneQueue := "set Config.Exchange, and make each Topic's Name a routing key"
-		if a.hostsRouter() {
-			oneQueue = "bind one queue to all these topics, and give it one handler"
-		}
-		a.config.Logger.WarnContext(ctx, "a lane keeps the order within one queue, so the messages of these queues can "+
-			"overtake each other; if they belong together, "+oneQueue, "lane", rule, "queues", a.queuesOf(routes))
 	}
+
+	return errors.Join(errs...)
+}
+
+func (a *App) howToJoinQueues() string {
+	if a.hostsRouter() {
+		return "bind one queue to all these topics, and give it one handler"
+	}
+	if a.config.Exchange != "" {
+		return "use Handle, and make each Topic's Name a routing key"
+	}
+
+	return "set Config.Exchange and use Handle, or give the topics one Name and a Type each"
 }

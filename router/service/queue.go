@@ -36,6 +36,9 @@ type queue struct {
 	calls             bool // its handler makes a call
 	ignoresTombstones bool // a handler or Config.Router.Stack has IgnoreTombstones
 
+	// Only the shared queue has bindings without handlers. Config.Unbind names the unbound ones.
+	unbound, leftover []wire.Route
+
 	// Only the consumers of a Watermill router have these two.
 	watermillTopics []string
 	// build stands for the unknown Go types of a CQRS processor without DeclareTypes, see buildDigest.
@@ -44,6 +47,7 @@ type queue struct {
 
 	logger  *slog.Logger
 	ignored once.Set[string] // the types that the log has
+	matched once.Set[string] // the first routing keys that a pattern has matched, for the letter of a conflict
 }
 
 // handler is a user's func, with what its queue needs to dispatch to it.
@@ -98,8 +102,8 @@ func (q *queue) add(h *handler, o Options) error {
 		return errors.New("its handlers share a queue: give them the same MaxDelay")
 	case o.Lane != shared.Lane:
 		return errors.New("its handlers share a queue: give them the same Lane, which can name several sources")
-	case o.PassDeadLetters != shared.PassDeadLetters:
-		return errors.New("its handlers share a queue: give them the same PassDeadLetters")
+	case o.PassDeadLetters != shared.PassDeadLetters || o.IndependentLanes != shared.IndependentLanes:
+		return errors.New("its handlers share a queue: give them the same PassDeadLetters and IndependentLanes")
 	case !sameOrder || o.MaxAttempts != shared.MaxAttempts || o.Concurrency != shared.Concurrency ||
 		o.IgnoreOtherTypes != shared.IgnoreOtherTypes:
 		return errors.New("its handlers share a queue: give them the same Order, MaxAttempts, Concurrency and IgnoreOtherTypes")
@@ -166,7 +170,7 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 		return nil, err
 	}
 
-	h, err := q.handlerOf(kind)
+	h, err := q.handlerOf(kind, m)
 	if kind == "" {
 		err = identity.ExplainFraming(err, m.Body())
 	}
@@ -188,22 +192,27 @@ func (q *queue) find(kind string) *handler {
 	return nil
 }
 
-// ignores reports whether a type without a handler is acknowledged.
-func (q *queue) ignores(kind string) bool { return kind != "" && q.options.IgnoreOtherTypes }
+// ignores reports whether a message whose type has no handler is acknowledged.
+func (q *queue) ignores(kind string, m inbox.Message) bool {
+	if q.shared {
+		return kind != "" && q.ignoresRoute(arrivalRoute(m))
+	}
+
+	return kind != "" && q.options.IgnoreOtherTypes
+}
 
 // handlerOf is handlerFor for a type that was read already.
-func (q *queue) handlerOf(kind string) (*handler, error) {
+func (q *queue) handlerOf(kind string, m inbox.Message) (*handler, error) {
 	if h := q.find(kind); h != nil {
 		return h, nil
 	}
 
 	switch {
-	case q.ignores(kind):
+	case q.ignores(kind, m):
 		q.noteIgnored(kind)
 		return nil, inbox.Skip
 	case q.shared:
-		return nil, unfit(fmt.Errorf("the message has the routing key %.200q, and the handlers of queue %q take %q: add a "+
-			"handler for it, remove its binding from the queue, or set Options.IgnoreOtherTypes", kind, q.topic, q.kinds()))
+		return nil, unfit(q.errNoHandlerAt(arrivalRoute(m)))
 	case kind == "":
 		return nil, unfit(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
@@ -253,6 +262,10 @@ func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	}
 
 	ctx := msg.Context() // the handler may replace it
+	if h.isPattern {
+		const most = 1000
+		q.matched.FirstWithin(most, msg.Metadata[wire.MetadataRoutingKey])
+	}
 	if handlers := q.severalHandlers(msg); handlers != nil {
 		return nil, q.runEach(ctx, handlers, msg)
 	}

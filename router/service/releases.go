@@ -94,6 +94,10 @@ type dispatcher struct {
 
 var _ settle.Dispatcher = (*dispatcher)(nil)
 
+func (a *App) dispatcherOf(q *queue) *dispatcher {
+	return &dispatcher{queue: q, name: a.broker.Queue(q.topic), releases: a.releases}
+}
+
 // Lacks implements settle.Dispatcher.
 func (d *dispatcher) Lacks(ctx context.Context, m inbox.Message) (settle.Lack, bool) {
 	if letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: d.queue}, m) {
@@ -122,8 +126,11 @@ func (d *dispatcher) Lacks(ctx context.Context, m inbox.Message) (settle.Lack, b
 	}
 
 	lack := settle.Lack{Subjects: []releases.Subject{releases.Type(kind), releases.AnyType}, Fallback: settle.Refuses}
-	if d.ignores(kind) {
+	if d.ignores(kind, m) {
 		lack.Fallback = settle.Skips
+		if anyDelivers(d.unbound, arrivalRoute(m)) { // it is skipped even if it has waited for the release before this one
+			lack.Fallback = settle.Substitutes
+		}
 	}
 
 	return lack, true

@@ -21,7 +21,7 @@ import (
 
 // run does the work of the service until ctx ends.
 func (a *App) run(ctx context.Context, l *lifetime) error {
-	if err := cmp.Or(errors.Join(a.refused...), a.checkOverlaps()); err != nil {
+	if err := cmp.Or(errors.Join(a.refused...), errors.Join(a.checkOverlaps(), a.checkUnbind())); err != nil {
 		return err
 	}
 	work := jobs.NewRunner(ctx)
@@ -87,6 +87,9 @@ func (a *App) prepareRoutes(ctx context.Context, known registry, routes []route)
 	if err := a.setLanes(routes); err != nil {
 		return err
 	}
+	if err := a.checkSplitLanes(); err != nil {
+		return err
+	}
 	if err := a.holdLanes(ctx, routes); err != nil {
 		return err
 	}
@@ -123,7 +126,7 @@ func (a *App) consumerOf(r route, known registry) engine.Consumer {
 	c := r.Consumer
 	c.FingerprintSetting = a.fingerprintSetting(r.queue)
 	if !a.transport.NoReleases {
-		c.Dispatcher = &dispatcher{queue: r.queue, name: a.broker.Queue(r.Topic), releases: a.releases}
+		c.Dispatcher = a.dispatcherOf(r.queue)
 	}
 	if a.hostsRouter() {
 		a.completeHosted(&c, known)
@@ -137,7 +140,6 @@ func (a *App) consumerOf(r route, known registry) engine.Consumer {
 func (a *App) reportRisks(ctx context.Context) {
 	a.reportStranded(ctx)
 	a.reportEarlyEvents(ctx)
-	a.reportSplitLanes(ctx)
 	a.reportForeignLetters(ctx)
 }
 
@@ -145,6 +147,7 @@ func (a *App) reportRisks(ctx context.Context) {
 func (a *App) startJobs(work *jobs.Runner) {
 	a.retain(work)
 	a.keepTakeovers(work)
+	a.unbind(work)
 	a.startJobsOf(work, slices.Clone(a.routes))
 }
 

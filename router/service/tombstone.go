@@ -61,7 +61,7 @@ func (k keyByType) EmptyEvent(m inbox.Message) (kind string, declared bool) {
 		return "", false
 	}
 
-	switch h, _ := k.queue.handlerOf(kind); h {
+	switch h, _ := k.queue.handlerOf(kind, m); h {
 	case nil:
 		return kind, false
 	case k.queue.tombstones:

@@ -14,6 +14,20 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
+// addGroup adds an event group that has no AckOnUnknownEvent.
+func (a *application) addGroup(handlers ...cqrs.GroupEventHandler) {
+	group, err := cqrs.NewEventGroupProcessorWithConfig(a.router, cqrs.EventGroupProcessorConfig{
+		GenerateSubscribeTopic: func(cqrs.EventGroupProcessorGenerateSubscribeTopicParams) (string, error) { return "orders", nil },
+		SubscriberConstructor: func(cqrs.EventGroupProcessorSubscriberConstructorParams) (message.Subscriber, error) {
+			return a.pubSub, nil
+		},
+		Marshaler: oneName,
+	})
+	testkit.Must(a.t, err)
+	testkit.Must(a.t, group.AddHandlersGroup("billing", handlers...))
+	service.DeclareTypes(a.App, "billing", oneName, handlers...)
+}
+
 func TestNoHandlerOfAnEventGroupMissesAnEventSilently(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -38,16 +52,7 @@ func TestNoHandlerOfAnEventGroupMissesAnEventSilently(t *testing.T) {
 					return cmp.Or(err, result)
 				}))
 			}
-			group, err := cqrs.NewEventGroupProcessorWithConfig(a.router, cqrs.EventGroupProcessorConfig{
-				GenerateSubscribeTopic: func(cqrs.EventGroupProcessorGenerateSubscribeTopicParams) (string, error) { return "orders", nil },
-				SubscriberConstructor: func(cqrs.EventGroupProcessorSubscriberConstructorParams) (message.Subscriber, error) {
-					return a.pubSub, nil
-				},
-				Marshaler: oneName,
-			})
-			testkit.Must(t, err)
-			testkit.Must(t, group.AddHandlersGroup("billing", handlers...))
-			service.DeclareTypes(a.App, "billing", oneName, handlers...)
+			a.addGroup(handlers...)
 			start(t, a.App)
 
 			a.sendOrder(`{"n": 1}`)
@@ -58,4 +63,44 @@ func TestNoHandlerOfAnEventGroupMissesAnEventSilently(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnEventThatNoHandlerOfAGroupTakesHoldsNoLane(t *testing.T) {
+	t.Parallel()
+	a := newApplication(t, sqlite(t), service.Config{Lane: func(*message.Message) string { return "order 1" }})
+	a.pubSub = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
+	a.addGroup(cqrs.NewGroupEventHandler(func(ctx context.Context, _ *orderEvent) error {
+		_, err := a.DB().ExecContext(ctx, "INSERT INTO effects VALUES ('billing', '')")
+		return err
+	}))
+	start(t, a.App)
+
+	viewed := message.NewMessage("viewed", []byte("{}"))
+	viewed.Metadata.Set("name", "viewed")
+	testkit.Must(t, a.pubSub.Publish("orders", viewed))
+	a.sendOrder(`{"n": 1}`)
+
+	until(t, "the later event has run, and the first is a letter after one attempt", func() bool {
+		return a.effects("billing") == 1 && count(t, a.pool, "sekali_dead_letters WHERE attempts = 1") == 1
+	})
+}
+
+func TestAConflictOfCQRSTypesNamesTheRuleThatJoinsThem(t *testing.T) {
+	t.Parallel()
+	byOrder := service.HandlerConfig{Options: service.Options{Key: "json:/order"}}
+	a := newApplication(t, sqlite(t), service.Config{Handlers: map[string]service.HandlerConfig{"billing": byOrder}})
+	a.pubSub = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
+	a.addGroup(cqrs.NewGroupEventHandler(func(context.Context, *orderEvent) error { return nil }))
+	start(t, a.App)
+
+	a.sendOrder(`{"order": "a"}`)
+	paid := message.NewMessage("paid", []byte(`{"order": "a"}`))
+	paid.Metadata.Set("name", "paid")
+	testkit.Must(t, a.pubSub.Publish("orders", paid))
+
+	var cause string
+	until(t, "the second event is a letter", func() bool {
+		return a.pool.QueryRow("SELECT error_text FROM sekali_dead_letters").Scan(&cause) == nil
+	})
+	testkit.Says(t, cause, `name "paid", and the first one had "order"`, `"join(json:/order, header:name)"`)
 }

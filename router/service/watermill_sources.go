@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -80,9 +79,8 @@ func (a *App) runsElsewhere(ctx context.Context, consumer string) bool {
 	if a.engine.Load().HasSubscribed() { // the heartbeats include this instance's
 		return false
 	}
-	processes, _ := a.inbox.Processes(ctx)
 
-	return slices.ContainsFunc(processes, func(p inbox.Process) bool { return p.Consumer == consumer && history.Running(p) })
+	return a.anyRuns(ctx, []string{consumer})
 }
 
 // reportFormerSources names each queue or consumer group that a handler has left while it kept its topic. The consumer's

@@ -225,6 +225,7 @@ func (a *App) addConsumer(c *mill.Consumer) error {
 		began, err := c.Handle(ctx, msgs[0])
 		if err != nil && began && isProcessor {
 			err = r.queue.declared.checkSkip(msgs[0], err)
+			err = r.queue.declared.checkUnknown(msgs[0], err)
 			if undecodable := r.queue.declared.asUndecodable(msgs[0], err); undecodable != nil {
 				err = undecodable
 				began = false

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -143,6 +144,16 @@ type declaredTypes struct {
 	marshaler TypeMarshaler
 	types     map[string]reflect.Type // by name
 	several   map[string]bool         // the names of the types that have more than one handler in their group
+}
+
+// checkUnknown ends the retries of an event for which the processor has no handler, because its lane would wait for them. The
+// event has waited already if another release declares its type.
+func (d *declaredTypes) checkUnknown(msg *message.Message, err error) error {
+	if d == nil || d.types[d.marshaler.NameFromMessage(msg)] != nil || !watermillcheck.IsUnknownEvent(err.Error()) {
+		return err
+	}
+
+	return unfit(fmt.Errorf("%w: add a handler for it, or set the processor's AckOnUnknownEvent", err))
 }
 
 // checkSkip replaces the inbox.Skip of one of several handlers. A group stops at that result, and the rollback would also

@@ -1,7 +1,11 @@
 // Package once keeps a warning from being repeated for each message.
 package once
 
-import "sync"
+import (
+	"maps"
+	"slices"
+	"sync"
+)
 
 // maxKeys limits the memory of a Set, because keys can come from messages, and the names of temporary topics never repeat.
 const maxKeys = 10_000
@@ -43,4 +47,12 @@ func (s *Set[K]) FirstWithin(limit int, key K) bool {
 	s.seen[key] = true
 
 	return true
+}
+
+// All returns the keys in no particular order.
+func (s *Set[K]) All() []K {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+
+	return slices.Collect(maps.Keys(s.seen))
 }

@@ -127,6 +127,39 @@ func HasOtherType(content []byte, m Headers) bool {
 // ErrOtherType is the cause of a conflict between two types.
 var ErrOtherType = errors.New(errortext.OtherType)
 
+// TypeConflict is ErrOtherType with what the stored claim says about the first message.
+type TypeConflict struct {
+	// Stored is the claim's content print.
+	Stored []byte
+}
+
+func (TypeConflict) Error() string { return ErrOtherType.Error() }
+func (TypeConflict) Unwrap() error { return ErrOtherType }
+
+// Difference returns a header in which a message differs from the first one, and its two values. The claim has only a hash of
+// the first value, so that value is "" unless it is among the candidates. header is "" if none differs.
+func (c TypeConflict) Difference(m Headers, candidates []string) (header, first, own string) {
+	stored := parse(c.Stored).types
+	for _, h := range slices.Concat(routeHeaders[:], typeHeaders[:]) {
+		chunk := place(stored, h.place)
+		isStored := func(text string) bool {
+			sum := sha256.Sum256([]byte(text))
+			return bytes.Equal(chunk[1:], sum[:typeBytes-1])
+		}
+
+		own = headerText(m, h.name)
+		if chunk == nil || own == "" || isStored(own) {
+			continue
+		}
+		if i := slices.IndexFunc(candidates, isStored); i >= 0 {
+			first = candidates[i]
+		}
+		return h.name, first, own
+	}
+
+	return "", "", ""
+}
+
 func typesDiffer(a, b []byte, custom bool) bool {
 	overruled := custom && place(a, placeDispatched) == nil && place(b, placeDispatched) == nil
 	for x := range slices.Chunk(a, typeBytes) {

@@ -16,12 +16,28 @@ type FingerprintSetting struct {
 	Maker string
 	// IsSet says that the user has set the field.
 	IsSet bool
+	// ExplainTypes says how the type of a message differs from the first, and which key rule tells them apart. It may
+	// return "". Defaults to none.
+	ExplainTypes func(conflict error, m inbox.Message) string
 }
 
 // ExplainConflict adds the remedy to the error of a run whose message has other content than its claim. It returns every
 // other error as it is.
 func (s *Settler) ExplainConflict(out inbox.Outcome, err error, key string, m inbox.Message) error {
-	if out != inbox.Conflict || !isContentConflict(err) {
+	if out != inbox.Conflict || !errors.Is(err, inbox.ErrConflict) {
+		return err
+	}
+	if explain := s.config.Fingerprint.ExplainTypes; explain != nil {
+		if text := explain(err, m); text != "" {
+			return fmt.Errorf("%w; %s", s.explainContent(err, key, m), text)
+		}
+	}
+
+	return s.explainContent(err, key, m)
+}
+
+func (s *Settler) explainContent(err error, key string, m inbox.Message) error {
+	if !isContentConflict(err) {
 		return err
 	}
 

@@ -2,6 +2,7 @@ package watermillcheck
 
 import (
 	"reflect"
+	"strings"
 	"sync"
 	"unsafe"
 
@@ -17,6 +18,12 @@ func IsProcessor(handler message.HandlerFunc) bool {
 // IsEventGroup is IsProcessor for event groups.
 func IsEventGroup(handler message.HandlerFunc) bool {
 	return isProcessorFunc(handler, "routerHandlerGroupFunc")
+}
+
+// IsUnknownEvent reports whether the text of an error says that a CQRS processor without AckOnUnknownEvent has no handler for
+// an event. Watermill has no value for that error.
+func IsUnknownEvent(text string) bool {
+	return strings.Contains(text, "no handler found for event ") || strings.Contains(text, "received unexpected event type ")
 }
 
 func isProcessorFunc(handler message.HandlerFunc, maker string) bool {

@@ -60,6 +60,8 @@ var (
 	UnreadQueues = &Kind{
 		Name: "the check for unread queues", First: 15 * time.Second, Every: 15 * time.Second, StopWait: 500 * time.Millisecond,
 	}
+	// Unbinding removes a binding when no release has its handler any more.
+	Unbinding = &Kind{Name: "the removal of a binding", Every: time.Second}
 	// Takeover keeps the consumers that a Watermill application has taken over, and moves their old letters.
 	Takeover = &Kind{Name: "the takeover of consumers", Every: 5 * time.Second}
 )

@@ -112,6 +112,22 @@ func (r *Registry) register(ctx context.Context) error {
 	return backoff.Sleep(ctx, maxAge)
 }
 
+// IsSuperseded reports whether this release has run before, and a newer one has started since. The lineage shows that only
+// while the service has had an instance within the last 15 minutes. It needs no Register.
+func (r *Registry) IsSuperseded(ctx context.Context) (bool, error) {
+	r.mu.Lock()
+	digest := digestOf(r.queues)
+	r.mu.Unlock()
+
+	known, err := r.recorder.Releases(ctx, "")
+	if err != nil && !errors.Is(err, history.ErrNoStore) {
+		return false, err
+	}
+	lineage := lineageOf(digest, decode(known))
+
+	return lineage[len(lineage)-1] != digest, nil
+}
+
 // Find looks for another release that has a handler for one of the subjects which this release lacks, or which decodes
 // into another Go type. Call it after Register, and outside of transactions, because it may need a connection.
 func (r *Registry) Find(ctx context.Context, queue string, subjects []Subject) (Presence, error) {

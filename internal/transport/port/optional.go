@@ -2,6 +2,7 @@ package port
 
 import (
 	"cmp"
+	"context"
 	"reflect"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -75,6 +77,12 @@ type ConsumerSetter interface {
 type Binder interface {
 	// Bind makes the queue of a subscription get these topics in place of its own. It is called before Declare.
 	Bind(subscription string, topics []string)
+}
+
+// Unbinder is the optional interface of a transport whose bindings outlast the process.
+type Unbinder interface {
+	// Unbind removes a binding of a queue. One that does not exist is no error.
+	Unbind(ctx context.Context, queue string, binding wire.Route) error
 }
 
 // OutageReporter is the optional interface of a transport with outages that must not make its instance unready.
