@@ -126,6 +126,9 @@ func (a *app) explainLane(name string, lane trace.Lane) {
 		a.noteRetry(table, r)
 	}
 	table.End("")
+	if text := lane.Advice(); text != "" {
+		a.out.Linef("%s", text)
+	}
 
 	if lane.More {
 		a.stderr.Linef("sekali: the lane has more messages: %s", advice.RetriesList.Flag("--lane", a.secrets.Hide(name)))

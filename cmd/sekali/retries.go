@@ -23,6 +23,7 @@ func (a *app) retriesCommand() *cobra.Command {
 		`A message whose handler has failed is retried after a backoff. In a service, it waits
 in the database. Later messages of its lane wait behind it, so that they keep their order. A lane is
 the messages with one value of Options.Lane, with one Kafka record key, or of one message group.
+A message whose handler has returned NotYet is pending: it has not failed, and later ones pass it.
 
 An earlier release may have left messages in RabbitMQ's retry queues.
 These cannot be listed or hurried: sekali status counts them.
@@ -48,6 +49,7 @@ type retryOut struct {
 	Attempts     int       `json:"attempts"`
 	Error        string    `json:"error,omitempty"`
 	FirstFailure time.Time `json:"first_failure,omitzero"`
+	PendingUntil time.Time `json:"pending_until,omitzero"`
 	Blocks       int64     `json:"blocks"`
 	BlocksMore   bool      `json:"blocks_more,omitempty"`
 	// Behind is the ID of the message that it waits for.
@@ -61,6 +63,7 @@ func newRetryOut(r waiting.Retry) retryOut {
 		waitingOut: newWaitingOut(r.Message, r.Why()),
 		Queue:      r.Queue, Consumer: r.Consumer, Paused: r.Paused, Key: r.Key, Lane: r.Lane, Type: r.Type,
 		Attempts: r.Attempts, Error: r.Error, FirstFailure: r.FirstFailure, Blocks: r.Blocks, BlocksMore: r.BlocksMore,
+		PendingUntil: r.PendingUntil,
 	}
 	if r.Front != nil {
 		out.Behind = r.Front.Ref.String()
@@ -175,8 +178,11 @@ func (a *app) noteRetry(table *report.Table, r waiting.Retry) {
 	if front := frontText(r); front != "" {
 		table.Notef("Waits behind %s.", front)
 	}
-	if r.Error != "" {
-		table.Notef("%s failed. Last error: %s", plural(r.Attempts, "attempt"), a.out.ShortText(advice.Read(r.Error), errorRunes))
+	lastError := a.out.ShortText(advice.Read(r.Error), errorRunes)
+	if !r.PendingUntil.IsZero() {
+		table.Notef("Pending until %s at the latest: %s", report.Time(r.PendingUntil), lastError)
+	} else if r.Error != "" {
+		table.Notef("%s failed. Last error: %s", plural(r.Attempts, "attempt"), lastError)
 	}
 	if r.Blocks > 0 {
 		table.Notef("Behind it: %s.", blocksText(r))
@@ -246,10 +252,12 @@ func (a *app) showRetry(r waiting.Retry) {
 		"Waits behind", frontText(r), "Behind it", blocksText(r),
 		"Consumer", r.Consumer, "Queue", r.Queue, "Type", r.Type, "Lane", r.Lane, "Key", r.Key, "Event ID", r.EventID, "UUID", r.UUID,
 		"Failed attempts", number(r.Attempts), "First failure", moment(r.FirstFailure), "Last error", advice.Read(r.Error),
-		"Stored at", report.Time(r.Stored))
+		"Pending until", moment(r.PendingUntil), "Stored at", report.Time(r.Stored))
 	a.content(r.Metadata, r.Body, advice.RetriesShow.ID(id))
 
 	switch {
+	case r.CanRun() && r.State == waiting.Pending:
+		a.out.Linef("\nTo run it now: %s", advice.RetriesRun.ID(id).Why())
 	case r.CanRun():
 		a.out.Linef("\nNext: fix the cause, then %s", advice.RetriesRun.ID(id).Why())
 	case r.Letter != nil:

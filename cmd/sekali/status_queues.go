@@ -322,6 +322,11 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 		table.Notef("%s.", text)
 	}
 
+	if r.Pending > 0 {
+		table.Notef("Pending after NotYet, which is no failure: %s. To list them: %s",
+			queues.AtLeast(r.Pending, "message", r.Partial), advice.RetriesList.Flag("--consumer", q.Consumer))
+	}
+
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
 	if most := health.MainError(q); len(shown) == 0 && q.Failing != nil && most != q.LastError {
 		shown = []history.Failure{*most}

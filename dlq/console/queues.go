@@ -110,7 +110,7 @@ func (q *queueRow) ItsConsumer() string { return health.ConsumerOf(q.Queue) }
 
 // HasStoredRetries reports whether the list of retries has messages of the queue. It lacks RabbitMQ's retry queues.
 func (q *queueRow) HasStoredRetries() bool {
-	stored := q.Retries.Count + q.Retries.Behind
+	stored := q.Retries.Count + q.Retries.Pending + q.Retries.Behind
 	if q.Broker != nil && !q.Broker.RetriesUnknown {
 		stored -= int64(q.Broker.Retrying)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -218,7 +219,9 @@ func (c candidate) entry(row waiting.Ref) Entry {
 		entry.Row = row
 	case MatchRetry:
 		retry := waiting.Retry{Error: wire.MaskReason(c.Error)}
-		if c.At.IsZero() {
+		if c.Headers[wire.HeaderPendingDue] != nil {
+			retry.State = waiting.Pending
+		} else if c.At.IsZero() {
 			retry.State = waiting.Behind
 		}
 		entry.Text = retryText(retry)
@@ -328,6 +331,9 @@ func retryText(r waiting.Retry) string {
 		return "runs now"
 	case r.State == waiting.Recovering:
 		return "waits for the end of a recovery"
+	case r.State == waiting.Pending:
+		firstLine, _, _ := strings.Cut(errortext.Failure(r.Error).WithoutClaim(), "\n")
+		return fmt.Sprintf("is pending: %.100s", firstLine)
 	case r.Error != "":
 		firstLine, _, _ := strings.Cut(r.Error, "\n")
 		return fmt.Sprintf("waits for a retry: %.100s", firstLine)

@@ -43,6 +43,15 @@ type Lane struct {
 	unkeptIn   []string // the databases whose table of claims has no columns for lanes
 }
 
+// Advice is empty unless a failed message blocks the lane.
+func (l Lane) Advice() string {
+	if slices.ContainsFunc(l.Retries, waiting.Retry.ShowsBlockedLane) {
+		return waiting.NeedsLaterMessage
+	}
+
+	return ""
+}
+
 // hasOthers reports whether the lane has messages whose key is not its name.
 func (l Lane) hasOthers(name string) bool {
 	return l.hasLetters ||

@@ -26,6 +26,8 @@ const (
 	Running State = "running"
 	// Behind waits for an earlier message of its lane. Timers never have this state.
 	Behind State = "behind"
+	// Pending has not failed: its handler has returned service.NotYet. Timers never have this state.
+	Pending State = "pending"
 	// Recovering waits for the end of a recovery, whatever its due time is.
 	Recovering State = "recovering"
 	// Withheld waits for an operator's decision about a copy of the database, whatever its due time is.
@@ -68,11 +70,14 @@ type Retry struct {
 	Attempts     int
 	Error        string
 	FirstFailure time.Time
+	// PendingUntil is when a message is given up whose last run has returned service.NotYet. Otherwise it is zero.
+	PendingUntil time.Time
 
 	// Blocks counts the messages that wait behind this one. BlocksMore says that the count has stopped at its limit.
 	Blocks     int64
 	BlocksMore bool
-	// Front is the message that a retry in the state Behind waits for. It is nil if that has just finished.
+	// Front is the message that a retry in the state Behind waits for, or that runs before a Pending one. It is nil if that
+	// has just finished.
 	Front *Retry
 	// Letter is set in place of Front if the retry waits behind a dead letter.
 	Letter *Ref
@@ -194,6 +199,12 @@ func (d *database) newRetry(row outboxrow.Waiting, detail *Detail) Retry {
 	r.Type = identity.TypeLabel(route, r.Queue, identity.TypeOf(headerFunc(header)))
 	if row.Letter != 0 {
 		r.Letter = &Ref{Database: d.label, ID: row.Letter}
+	}
+	if pending := wire.PendingOf(header); pending.Waits() {
+		r.PendingUntil = pending.Until
+		if r.State == Scheduled {
+			r.State = Pending
+		}
 	}
 	r.Attempts, _ = strconv.Atoi(header(wire.HeaderAttempt))
 	r.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(wire.HeaderFirstFailure))

@@ -143,7 +143,12 @@ func (d *database) withLanes(q *sqldb.Tx, rows []outboxrow.Waiting, detail *Deta
 		// A lane can have several front rows. A running one has mostly just stored this retry, and is about to go.
 		followsFront := r.State == Scheduled && front != nil && front.State != Running
 		if row.Behind || followsFront && lane.Front != row.ID {
-			if r.State != Withheld {
+			besidePending := !r.PendingUntil.IsZero() && front != nil && !front.PendingUntil.IsZero()
+			switch {
+			case r.State == Withheld:
+			case besidePending:
+				r.State = Pending
+			default:
 				r.State = Behind
 			}
 			r.waitBehind(front)

@@ -10,9 +10,21 @@ const (
 	withheld   = "The database may be a copy, so the message is withheld until an operator decides about that."
 )
 
+// NeedsLaterMessage is the advice for a lane that a failed message blocks.
+const NeedsLaterMessage = "Later messages of a lane wait for a failed one. If it needs one of them, as a payment needs its " +
+	"order, let its handler return service.NotYet."
+
+// ShowsBlockedLane reports whether the retry has failed and blocks others, or waits behind a dead letter.
+func (r Retry) ShowsBlockedLane() bool {
+	return r.Letter != nil || r.Blocks > 0 && r.failed && r.PendingUntil.IsZero()
+}
+
 // Why says what the retry waits for, in whole sentences without names or times.
 func (r Retry) Why() string {
 	why := r.whyByState()
+	if r.ShowsBlockedLane() {
+		why += " " + NeedsLaterMessage
+	}
 	if r.Paused && r.State != Running {
 		why += " Its consumer is paused, so it does not run until someone resumes the consumer."
 	}
@@ -28,6 +40,9 @@ func (r Retry) whyByState() string {
 		return "It waits behind a dead letter of its lane, and runs after that letter is redriven successfully or discarded."
 	case r.State == Behind:
 		return "It waits behind an earlier message of its lane, and runs when the earlier messages are done."
+	case r.State == Pending:
+		return "It has not failed: its handler has returned NotYet. It runs again after its delay, or when a message of its " +
+			"lane has committed."
 	case r.State == Running:
 		return "An instance of its consumer has taken it, and runs it now."
 	case r.State == Recovering:
@@ -57,7 +72,9 @@ func (t Timer) Why() string {
 }
 
 // CanRun reports whether RunRetry would make the retry due.
-func (r Retry) CanRun() bool { return r.State == Scheduled && r.failed }
+func (r Retry) CanRun() bool {
+	return r.State == Scheduled && r.failed || r.State == Pending && r.Front == nil
+}
 
 // CanRun reports whether RunTimer would make the timer due.
 func (t Timer) CanRun() bool { return t.State == Scheduled }
@@ -71,7 +88,7 @@ func (r Retry) refusal() error {
 	case r.Letter != nil:
 		return system.Refusef("message %s waits behind dead letter %s of its lane, and must not pass it: see what that "+
 			"letter needs with %s", r.Ref, r.Letter, advice.DLQShow.ID(r.Letter.String()))
-	case r.State == Behind && r.Front != nil:
+	case r.Front != nil && (r.State == Behind || r.State == Pending):
 		return system.Refusef("message %s waits behind message %s of its lane, and must not pass it: see %s",
 			r.Ref, r.Front.Ref, advice.RetriesShow.ID(r.Front.Ref.String()))
 	case r.State == Behind:
