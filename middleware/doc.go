@@ -17,9 +17,9 @@
 // message that reaches the mark.
 //
 // This middleware sees only the errors of the handler, and panics as errors. It gets nil for a duplicate, an outage, a pause,
-// a conflict, a missing key and [service.RetryAfter], which Sekali deals with afterwards. After [service.Permanent], further
-// tries return the same error without a run. All tries of one pass have the same [inbox.Attempt]. Then the result of the whole
-// chain decides:
+// a conflict, a missing key, [service.RetryAfter] and [service.NotYet], which Sekali deals with afterwards. After
+// [service.Permanent], further tries return the same error without a run. All tries of one pass have the same [inbox.Attempt].
+// Then the result of the whole chain decides, unless [service.App.FailureMiddleware] has ended the message:
 //
 //   - An error becomes a stored retry, which passes through the middleware again. Later messages overtake it unless it has a
 //     lane. So with PoisonQueueWithFilter, as without a PoisonQueue, the start asks for a lane or for [service.NoLane].

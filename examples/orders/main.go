@@ -1,5 +1,5 @@
 // Command orders is the service of the [guide]: one queue for the events of an order, a timer and a call. It needs the
-// environment variables DATABASE_URL (PostgreSQL, with the table of schema.sql), BROKER_URL (RabbitMQ) and COURIER_URL.
+// environment variables DATABASE_URL (PostgreSQL, with the tables of schema.sql), BROKER_URL (RabbitMQ) and COURIER_URL.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/service.md
 package main

@@ -1,1 +1,2 @@
 CREATE TABLE orders (id TEXT PRIMARY KEY, state TEXT NOT NULL, label TEXT);
+CREATE TABLE history (order_id TEXT NOT NULL, event TEXT NOT NULL);

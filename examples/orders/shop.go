@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -25,6 +27,7 @@ var (
 	placed  = service.Topic[Order]{Name: "order.placed"}
 	paid    = service.Topic[Order]{Name: "order.paid"}
 	overdue = service.Topic[Order]{Name: "order.overdue"}
+	all     = service.Topic[Order]{Name: "order.#"}
 	book    = service.Topic[Order]{Name: "courier.book"}
 	booked  = service.Topic[Label]{Name: "courier.booked"}
 )
@@ -36,12 +39,13 @@ type Shop struct {
 
 func setUp(app *service.App, courier string) {
 	s := Shop{app, courier}
-	byOrder := service.Options{Lane: "json:/order"}
-	service.Handle(app, placed, s.place, byOrder)
-	service.Handle(app, paid, s.pay, byOrder)
-	service.Handle(app, overdue, s.expire, byOrder)
+	const byOrder = "json:/order"
+	service.Handle(app, placed, s.place, service.Options{Lane: byOrder})
+	service.Handle(app, paid, s.pay, service.Options{Lane: byOrder, OnFailure: paid.OnFailure(s.cancel)})
+	service.Handle(app, overdue, s.expire, service.Options{Lane: byOrder})
+	service.Handle(app, all, s.record, service.Options{Lane: byOrder, Match: service.MatchAll})
 	service.HandleCall(app, book, booked, s.bookLabel, service.CallConfig{Remembers: service.Day}, service.Options{})
-	service.Handle(app, booked, s.saveLabel, byOrder)
+	service.Handle(app, booked, s.saveLabel, service.Options{Lane: byOrder})
 }
 
 func (s Shop) place(ctx context.Context, o Order) error {
@@ -53,7 +57,10 @@ func (s Shop) place(ctx context.Context, o Order) error {
 }
 
 func (s Shop) pay(ctx context.Context, o Order) error {
-	_, err := s.app.DB().ExecContext(ctx, "UPDATE orders SET state = 'paid' WHERE id = $1", o.ID)
+	err := s.app.DB().QueryRowContext(ctx, "UPDATE orders SET state = 'paid' WHERE id = $1 RETURNING id", o.ID).Scan(&o.ID)
+	if errors.Is(err, sql.ErrNoRows) {
+		return service.NotYet(errors.New("the order is not placed"), time.Minute)
+	}
 	if err != nil {
 		return err
 	}
@@ -61,6 +68,17 @@ func (s Shop) pay(ctx context.Context, o Order) error {
 		return err
 	}
 	return book.Publish(ctx, s.app, o)
+}
+
+func (s Shop) cancel(ctx context.Context, o Order, _ error) error {
+	_, err := s.app.DB().ExecContext(ctx,
+		"INSERT INTO orders VALUES ($1, 'cancelled') ON CONFLICT (id) DO UPDATE SET state = 'cancelled'", o.ID)
+	return err
+}
+
+func (s Shop) record(ctx context.Context, o Order) error {
+	_, err := s.app.DB().ExecContext(ctx, "INSERT INTO history VALUES ($1, $2)", o.ID, service.Header(ctx, "amqp-routing-key"))
+	return err
 }
 
 func (s Shop) expire(ctx context.Context, o Order) error {

@@ -69,9 +69,10 @@ type Options struct {
 	// its own place in the lane, so edit the letter to keep the order. No lane opens during a disaster recovery.
 	//
 	// A lane belongs to one consumer, so the same key goes on in another topic. A letter holds nothing if its key was
-	// processed, as with a conflict, if no running release has a handler for its type or tombstone, if its lane is
-	// [WholeQueue], or if the broker has made it, as when a TTL ends. A crash or a failed write can make a message a letter
-	// again before the redrive of its first letter has run. Redrive that second letter too, which only resolves it.
+	// processed, as with a conflict, if it was pending after [NotYet], if no running release has a handler for its type or
+	// tombstone, if its lane is [WholeQueue], or if the broker has made it, as when a TTL ends. A crash or a failed write can
+	// make a message a letter again before the redrive of its first letter has run. Redrive that second letter too, which
+	// only resolves it.
 	//
 	// Defaults to false: a lane waits behind its dead letter, see docs/guides/ordering.md.
 	PassDeadLetters bool
