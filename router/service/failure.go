@@ -102,7 +102,7 @@ func (q *queue) failureHandler(arrived *message.Message, cause error) message.No
 		}
 
 		standIn := *h
-		standIn.Run = func(ctx context.Context, msgs []*message.Message) error { return h.onFailure.run(ctx, msgs[0], cause) }
+		standIn.Run = func(ctx context.Context, msgs []*message.Message) error { return h.RunFailure(ctx, msgs[0], cause) }
 		handlers[i] = &standIn
 		replaced = true
 	}

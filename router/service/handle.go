@@ -248,6 +248,9 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	h.fingerprint = o.Fingerprint
 	h.match = o.Match
 	h.onFailure = o.OnFailure
+	if o.OnFailure != nil {
+		h.RunFailure = o.OnFailure.run
+	}
 	h.empty = topic.isEmpty()
 	h.shape = topic.shape()
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -52,6 +53,11 @@ type App struct {
 	published []Event
 	ids       []*issued
 	waited    map[int64]time.Duration // by timer, see Input.Elapse
+
+	clock    time.Duration // the sum of the time that has elapsed
+	elapseTo time.Duration // the clock at the end of this Deliver
+	pending  []job         // each has one message; see pending.go
+	waits    int           // counts the messages that have been pending
 }
 
 // Start creates the tables, and starts the service. It ends with the test of the Place.
@@ -102,6 +108,7 @@ type instance struct {
 
 	service Service
 	stop    func()
+	givenUp atomic.Int32 // counts the runs of failure handlers, see resetBreakers
 }
 
 // restart replaces the older instance with a new one, which becomes the first.

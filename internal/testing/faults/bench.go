@@ -41,7 +41,8 @@ type traits struct {
 	service  bool // it is a handler of package service, and may rightly do nothing
 	producer bool // it is a request or a job, which has no claim of the kit's
 
-	hosted bool // it is a handler of the application's Watermill router
+	hosted  bool // it is a handler of the application's Watermill router
+	givesUp bool // its undisturbed run ends in a failure handler
 }
 
 // resolves reports whether one lost answer must not need an operator.

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,7 +22,7 @@ type Input struct {
 	Publish func(ctx context.Context, s Service) error
 	// Producer is a request or a job.
 	Producer *Producer
-	// Elapse is time that passes for the timers that are set.
+	// Elapse is time that passes for the timers that are set, and for pending messages.
 	Elapse time.Duration
 }
 
@@ -31,35 +32,64 @@ const mostJobs = 200
 // Deliver gives the inputs to the service at once, and follows what they cause. The error is the first mistake.
 func (a *App) Deliver(t testing.TB, inputs []Input) error {
 	t.Helper()
-	pending, err := a.enqueue(t.Context(), inputs)
+	queue, err := a.enqueue(t.Context(), inputs)
 	if err != nil {
 		return err
 	}
 
-	for done, postponed := 0, 0; len(pending) > 0; {
-		if done == mostJobs {
-			return fmt.Errorf("the messages have caused %d deliveries, and %s is next: end the cycle, or send fewer", done, pending[0])
+	for {
+		if err := a.drain(t, queue); err != nil {
+			return err
+		}
+		if a.clock == a.elapseTo {
+			return a.checkIDsLater()
 		}
 
-		next, others := a.next(pending)
-		ofNext, unrelated := a.splitAtFirst(pending)
-		caused, waits, err := a.step(t, next, others, postponed < len(unrelated))
-		switch {
-		case err != nil:
+		queue, err = a.passTime(t.Context())
+		if err = cmp.Or(err, a.database.advance(t.Context())); err != nil {
 			return err
-		case waits:
-			pending = slices.Concat(unrelated, ofNext)
-			postponed += len(ofNext)
-		default:
-			pending, done, postponed = slices.Concat(others, caused), done+1, 0
 		}
 	}
+}
 
-	return a.checkIDsLater()
+// drain does the jobs, and all that they cause, until only pending messages are left that are not due.
+func (a *App) drain(t testing.TB, queue []job) error {
+	t.Helper()
+	for done, postponed := 0, 0; ; {
+		if len(queue) == 0 {
+			queue = a.wake(nil, false)
+		}
+		if len(queue) == 0 {
+			return nil
+		}
+		if done == mostJobs {
+			return fmt.Errorf("the messages have caused %d deliveries, and %s is next: end the cycle, or send fewer", done, queue[0])
+		}
+
+		next, others := a.next(queue)
+		ofNext, unrelated := a.splitAtFirst(queue)
+		caused, end, err := a.step(t, next, others, postponed < len(unrelated))
+		if err != nil {
+			return err
+		}
+
+		switch end {
+		case retriedLater:
+			ofNext[0].failed = true
+			queue = slices.Concat(unrelated, ofNext)
+			postponed += len(ofNext)
+		case stillPending:
+			queue = slices.Concat(others, caused)
+		case tookEffect:
+			queue = a.wake(slices.Concat(others, caused), true)
+			postponed = 0
+			done++
+		}
+	}
 }
 
 // enqueue returns the jobs of the inputs. Messages pass the outbox, which numbers them and gives them their IDs.
-func (a *App) enqueue(ctx context.Context, inputs []Input) (pending []job, err error) {
+func (a *App) enqueue(ctx context.Context, inputs []Input) (queue []job, err error) {
 	for _, in := range inputs {
 		var caused []job
 		switch {
@@ -68,19 +98,18 @@ func (a *App) enqueue(ctx context.Context, inputs []Input) (pending []job, err e
 		case in.Publish != nil:
 			caused, err = a.receive(ctx, in.Publish)
 		case in.Elapse > 0:
-			if err = a.elapse(ctx, in.Elapse); err == nil {
-				caused, err = a.relayCaused(ctx)
-			}
+			a.elapseTo += in.Elapse
+			caused, err = a.passTime(ctx)
 		default:
 			err = errors.New("an input is empty: make it with Send, Request, Job, or Elapse with a positive time")
 		}
 		if err != nil {
 			return nil, err
 		}
-		pending = append(pending, caused...)
+		queue = append(queue, caused...)
 	}
 
-	return pending, a.database.advance(ctx)
+	return queue, a.database.advance(ctx)
 }
 
 // receive returns the jobs of a message from outside.
@@ -141,7 +170,7 @@ func (a *App) relayCaused(ctx context.Context) (jobs []job, err error) {
 func (a *App) route(e Event) (jobs []job) {
 	for _, queue := range slices.Sorted(maps.Keys(a.first.consumers)) {
 		if msg := a.first.consumers[queue].Route(e.Topic, e.Message); msg != nil {
-			jobs = append(jobs, job{posts: []post{{queue, e.Topic, msg}}})
+			jobs = append(jobs, job{posts: []post{{queue: queue, route: e.Topic, msg: msg}}})
 		}
 	}
 
@@ -149,11 +178,11 @@ func (a *App) route(e Event) (jobs []job) {
 }
 
 // next takes the first job. A batch handler gets all messages of its queue, but only the first one of each lane.
-func (a *App) next(pending []job) (first job, others []job) {
-	first = pending[0]
-	for i, j := range pending[1:] {
+func (a *App) next(queue []job) (first job, others []job) {
+	first = queue[0]
+	for i, j := range queue[1:] {
 		hasSameBatchHandler := a.consumerOf(first).Batch && a.consumerOf(j).Topic == first.posts[0].queue
-		if hasSameBatchHandler && !a.waitsInLane(j, pending[:i+1]) {
+		if hasSameBatchHandler && !a.waitsInLane(j, queue[:i+1]) {
 			first.posts = slices.Concat(first.posts, j.posts)
 		} else {
 			others = append(others, j)
@@ -172,8 +201,17 @@ func (a *App) consumerOf(j job) consumer {
 	return *a.first.consumers[j.posts[0].queue]
 }
 
+// stepEnd is what a step has made of its job.
+type stepEnd uint8
+
+const (
+	tookEffect stepEnd = iota // for at least one message
+	stillPending
+	retriedLater
+)
+
 // step tests a job, and then lets it take effect. If it fails and may wait, the others go first, as after a retry.
-func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []job, waits bool, err error) {
+func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []job, end stepEnd, err error) {
 	t.Helper()
 	ctx, c := t.Context(), a.consumerOf(j)
 	b := &bench{
@@ -184,52 +222,67 @@ func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []jo
 	r, err := b.run(story{warm: true})
 	switch {
 	case err != nil:
-		return nil, false, err
+		return nil, 0, err
 	case r.err != nil && mayWait:
-		return nil, true, nil
+		return nil, retriedLater, nil
+	case r.err != nil && !r.gaveUp():
+		last, err := a.runAsLastAttempt(b, j)
+		if err != nil {
+			return nil, 0, err
+		}
+		j.lastAttempt = last != nil
+		r = cmp.Or(last, r)
 	}
+	b.givesUp = r.gaveUp()
 
 	j.handlers = slices.Compact(slices.Sorted(slices.Values(r.reached)))
 	if f := b.undisturbed(r); f != nil && (r.err != nil || len(r.reached) > 0) {
-		return nil, false, mistake(j, f.String())
+		return nil, 0, mistake(j, f.String())
 	}
 	if err := a.checkIDs(r.ids); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	firstReferences, err := a.readReferences(ctx)
 	if err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 
 	if err := a.testFaults(b, j, r); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	if err := a.testRaces(t, j, others); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 
 	b.clean = nil
 	if r, err = b.run(story{warm: true}); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	if r.err != nil {
-		return nil, false, mistake(j, b.undisturbed(r).String())
+		return nil, 0, mistake(j, b.undisturbed(r).String())
 	}
 	if err := a.noteReferences(t, j, firstReferences); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 	for _, name := range r.reached {
 		a.reached[name] = true
+	}
+	if r.gaveUp() {
+		a.notef(t, "%s went to its failure handler: %v", j.describe(), r.cause)
+	}
+	a.keepPending(j, r.pending)
+	if j.producer == nil && len(r.pending) == len(j.posts) {
+		end = stillPending
 	}
 	if j.producer != nil && j.producer.Done != nil {
 		j.producer.Done()
 	}
 
 	if caused, err = a.relayCaused(ctx); err != nil {
-		return nil, false, err
+		return nil, 0, err
 	}
 
-	return caused, false, a.database.advance(ctx)
+	return caused, end, a.database.advance(ctx)
 }
 
 // testFaults plays all stories, unless the job reached no handler, or went a way that has met them.
@@ -262,7 +315,7 @@ func (a *App) testFaults(b *bench, j job, undisturbed *result) error {
 // path describes what the user's code did in a run, without the values.
 func path(r *result) string {
 	var text strings.Builder
-	fmt.Fprintln(&text, r.reached, len(r.state[messages].rows))
+	fmt.Fprintln(&text, r.reached, len(r.state[messages].rows), len(r.pending))
 	for _, q := range r.requests {
 		if q.site.file != "" {
 			fmt.Fprintln(&text, q.site.withCaller(), q.statement)

@@ -15,6 +15,9 @@ type job struct {
 	posts    []post
 	producer *Producer
 	handlers []string // that it has reached, for reports
+
+	failed      bool // it waits for a retry, and holds its lane
+	lastAttempt bool // its handler always fails, so an error ends its attempts
 }
 
 func (j job) String() string {
@@ -36,9 +39,10 @@ func (j job) describe() string {
 
 // settle lets the service do a job. After a failure, next gets it, unless it is done only once.
 func (a *App) settle(j job, on, next *instance, r *result, once, redelivered bool) error {
-	t := &turn{wire: a.wire, result: r, once: once, limit: tries + len(j.posts), giveUp: func() {}}
+	runs := max(0, 2*len(j.posts)-1) // a batch that fails is split
+	t := &turn{wire: a.wire, result: r, once: once, limit: tries + runs, lastAttempt: j.lastAttempt, giveUp: func() {}}
 	if once {
-		t.limit = 2 + len(j.posts) // a deadlock is no attempt, and a batch is split
+		t.limit = 2 + runs // a deadlock is no attempt
 	}
 
 	if j.producer != nil {
@@ -61,7 +65,8 @@ func (a *App) settleReleased(r *result) error {
 
 		released := slices.Concat(a.first.takeReleased(), a.second.takeReleased())
 		for _, p := range released {
-			if err := a.settle(job{posts: []post{p}}, a.first, a.first, r, false, false); err != nil {
+			err := a.settle(job{posts: []post{p}}, a.first, a.first, r, false, false)
+			if err != nil && !errors.Is(err, errPending) {
 				return false, err
 			}
 		}
@@ -92,7 +97,7 @@ func (t trial) prepare(s story) error {
 		return errors.Join(t.restart(), t.restart())
 	}
 
-	return nil
+	return t.resetBreakers(t.job)
 }
 
 func (a *App) restartAlways() (changed bool) {
@@ -107,7 +112,7 @@ func (t trial) deliver(s story, once bool, r *result) {
 	}
 
 	err := t.settle(t.job, t.first, next, r, once, false)
-	if err == nil {
+	if err == nil || errors.Is(err, errPending) {
 		err = t.settleReleased(r)
 	}
 	if err != nil {
@@ -116,7 +121,7 @@ func (t trial) deliver(s story, once bool, r *result) {
 }
 
 func (t trial) redeliver(r *result) {
-	if err := t.settle(t.job, t.second, t.second, r, false, true); err != nil {
+	if err := t.settle(t.job, t.second, t.second, r, false, true); err != nil && !errors.Is(err, errPending) {
 		r.fails(err)
 	}
 }

@@ -337,7 +337,7 @@ func (b *bench) outside(q *request, table, more string) *finding {
 	f.advice = "The write stays if something fails afterwards, and happens again with the next delivery. " + b.say(
 		"Write through the transaction of the message: tx, err := inbox.Tx(ctx), or pgxinbox.Tx(ctx) with pgx.",
 		"Build the repository on app.DB(), and pass it the context of the handler.")
-	if b.calls != nil {
+	if b.calls != nil && !b.givesUp {
 		f.advice = "It happens again if the call is repeated. A handler of calls has no transaction. Let it return the answer as a message, and write in the handler of that message."
 	}
 	if more != "" {
@@ -360,7 +360,7 @@ func (b *bench) again(want, got []effect) *finding {
 	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. " + b.say(
 		"Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key.",
 		instead)}
-	if b.calls != nil {
+	if b.calls != nil && !b.givesUp {
 		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, and set Config.Header to the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key: set FindAfter if its search lags."
 	}
 	if len(got) > len(want) && last.key == "" {

@@ -31,9 +31,9 @@ func (a *App) waitsInLane(j job, earlier []job) bool {
 }
 
 // firstOfEachLane returns the jobs that can run now, in their order.
-func (a *App) firstOfEachLane(pending []job) (runnable []job) {
-	for i, j := range pending {
-		if !a.waitsInLane(j, pending[:i]) {
+func (a *App) firstOfEachLane(queue []job) (runnable []job) {
+	for i, j := range queue {
+		if !a.waitsInLane(j, queue[:i]) {
 			runnable = append(runnable, j)
 		}
 	}
@@ -42,10 +42,10 @@ func (a *App) firstOfEachLane(pending []job) (runnable []job) {
 }
 
 // splitAtFirst separates the first job and the rest of its lane, which wait together after a failure, from all other jobs.
-func (a *App) splitAtFirst(pending []job) (ofFirst, unrelated []job) {
-	ofFirst = []job{pending[0]}
-	for _, j := range pending[1:] {
-		if a.inOneLane(pending[0], j) {
+func (a *App) splitAtFirst(queue []job) (ofFirst, unrelated []job) {
+	ofFirst = []job{queue[0]}
+	for _, j := range queue[1:] {
+		if a.inOneLane(queue[0], j) {
 			ofFirst = append(ofFirst, j)
 		} else {
 			unrelated = append(unrelated, j)

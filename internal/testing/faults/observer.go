@@ -12,6 +12,8 @@ type Observer interface {
 	Observe(ctx context.Context, run func(ctx context.Context) error) error
 	// Reached notes that a handler is about to run.
 	Reached(handler string)
+	// MayGiveUp reports whether the failure handler may run after this error of the handler.
+	MayGiveUp(cause error) bool
 }
 
 type observerKey struct{}

@@ -31,8 +31,10 @@ type Subscription struct {
 	Reads []string
 	// Route returns a published message as this consumer would get it, or nil.
 	Route func(topic string, msg *message.Message) *message.Message
-	// Handlers are named as in Observer.Reached.
+	// Handlers are named as in Observer.Reached. The names of failure handlers end with FailureSuffix.
 	Handlers []string
+	// RetryWindow is how long a message may be pending in production.
+	RetryWindow time.Duration
 	// Lane returns the lane of a message, or "" if it has none. It is nil for a consumer without service.Options.Lane.
 	Lane func(msg *message.Message) string
 	// HostLane is service.Config.Lane, or nil. It only names the lanes of claims, because it keeps no order between instances.
@@ -78,6 +80,7 @@ type consumer struct {
 type post struct {
 	queue, route string
 	msg          *message.Message
+	wait         wait
 }
 
 var (
@@ -133,7 +136,8 @@ func (q *queues) PublishEach(ctx context.Context, queue string, msgs ...*message
 	errs := make([]error, len(msgs))
 	t, inTurn := ObserverOf(ctx).(*turn)
 	for i, msg := range msgs {
-		p, consumed := post{queue, queue, msg.Copy()}, q.consumers[queue] != nil
+		p := post{queue: queue, route: queue, msg: msg.Copy()}
+		consumed := q.consumers[queue] != nil
 		switch {
 		case inTurn && consumed:
 			t.retry(p)

@@ -34,7 +34,7 @@ func (a *App) testRaces(t testing.TB, j job, others []job) error {
 	if j.producer == nil {
 		own = nil
 		for _, p := range j.posts {
-			own = append(own, job{posts: []post{p}, handlers: j.handlers})
+			own = append(own, job{posts: []post{p}, handlers: j.handlers, lastAttempt: j.lastAttempt})
 		}
 	}
 
@@ -178,10 +178,10 @@ func (r *race) compare(got *result) (closest []change) {
 	return closest
 }
 
-// run does both jobs: one after the other, or the second while the first stands at a gate. What fails is retried once,
-// when both have ended.
+// run does both jobs: one after the other, or the second while the first stands at a gate. What fails or is pending
+// runs once more, when both have ended.
 func (r *race) run(first int, g *gate) (*result, error) {
-	if err := r.database.reset(r.ctx); err != nil {
+	if err := errors.Join(r.database.reset(r.ctx), r.resetBreakers(r.jobs[0])); err != nil {
 		return nil, err
 	}
 	for _, e := range r.config.Effects {

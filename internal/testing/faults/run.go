@@ -54,6 +54,8 @@ type result struct {
 
 	reached []string  // the handlers of a service that ran
 	ids     []*issued // that Topic.EventID gave
+	pending []post    // the messages whose handler has returned service.NotYet
+	cause   error     // the error that a failure handler has got
 }
 
 func newResult() *result { return &result{state: state{messages: &content{}}} }

@@ -14,6 +14,7 @@ import (
 	joining "github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -28,6 +29,8 @@ type turn struct {
 	once   bool // a failed attempt is not retried
 	limit  int  // of failed runs
 
+	lastAttempt bool // see job.lastAttempt
+
 	mu       sync.Mutex
 	giveUp   context.CancelFunc // ends a delivery that the service retries by itself
 	called   bool
@@ -36,15 +39,27 @@ type turn struct {
 	final    bool  // nothing is retried after it
 	back     []post
 	encoded  []*message.Message // in the latest run
+
+	on        *instance // of the latest delivery
+	disturbed bool      // an injected fault has hit the latest run
+	isPending bool      // a run has left a message pending
 }
 
 // Observe implements Observer.
 func (t *turn) Observe(ctx context.Context, run func(ctx context.Context) error) error {
 	defer joining.WatchRefusals(t.result.noteRefusal)()
 	t.locked(func() { t.called, t.encoded = true, nil })
+
+	struckBefore := t.wire.hasStruck()
 	err := t.wire.observe(withTurn(ctx, t), t.result, run, t.produced)
-	if err == nil || errors.Is(err, inbox.Skip) {
+	disturbed := !struckBefore && t.wire.hasStruck()
+	t.locked(func() { t.disturbed = disturbed })
+
+	if err == nil || errors.Is(err, inbox.Skip) || errors.Is(err, txn.ErrNotYet) && !disturbed {
 		return err
+	}
+	if t.lastAttempt && !disturbed {
+		err = inbox.Permanent(err)
 	}
 
 	t.locked(func() {
@@ -89,19 +104,36 @@ func (t *turn) noteEncoded(e encodetrace.Event) {
 	t.result.ids = append(t.result.ids, first)
 }
 
-// retry takes a message back from the service. It may come again at once, and any number of times.
+// retry takes a message back from the service. It may come again at once, and any number of times. A pending message stays with
+// the test, unless it is pending because of an injected fault.
 func (t *turn) retry(p post) {
 	metadata := p.msg.Metadata
 	delete(metadata, header.HeaderNotBefore)
 	delete(metadata, header.HeaderWaits)
+	delete(metadata, header.HeaderFirstFailure) // it would begin the time for NotYet
+	isPending := header.PendingOf(metadata.Get).Waits()
 
+	var stays bool
 	t.locked(func() {
+		stays = isPending && !t.disturbed
+		if stays {
+			t.isPending = true
+			return
+		}
+
 		t.back = append(t.back, p)
-		t.final = t.final || t.once && cmp.Or(metadata[header.HeaderAttempt], "0") != "0"
+		hasFailed := isPending || cmp.Or(metadata[header.HeaderAttempt], "0") != "0"
+		t.final = t.final || t.once && hasFailed
 		if text := metadata[header.HeaderLastError]; t.err == nil && text != "" {
 			t.err = errors.New(text)
 		}
 	})
+
+	if stays {
+		t.result.mu.Lock()
+		defer t.result.mu.Unlock()
+		t.result.pending = append(t.result.pending, p)
+	}
 }
 
 // deadLetter turns the reason of a letter back into an error.
@@ -131,6 +163,8 @@ func (t *turn) settle(posts []post, on, next *instance, redelivered bool) error 
 		switch {
 		case t.final, len(posts) > 0 && time.Since(began) > waits:
 			return cmp.Or(t.err, errTooLong)
+		case len(posts) == 0 && t.isPending:
+			return errPending
 		case len(posts) == 0:
 			return nil
 		case t.called:
@@ -155,7 +189,10 @@ func (t *turn) pause(failuresBefore int) {
 func (t *turn) deliver(posts []post, on *instance, redelivered bool) error {
 	stopping, giveUp := context.WithTimeout(context.Background(), waits)
 	defer giveUp()
-	t.locked(func() { t.giveUp = giveUp })
+	t.locked(func() {
+		t.giveUp = giveUp
+		t.on = on
+	})
 
 	var batch sync.WaitGroup
 	batch.Add(len(posts))

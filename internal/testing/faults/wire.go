@@ -212,6 +212,14 @@ func (w *wire) lost() *request {
 	return w.cut
 }
 
+// hasStruck reports whether the fault of the story has happened.
+func (w *wire) hasStruck() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return w.cut != nil || w.story.silent && !w.silent
+}
+
 // errSilent is the result of a call whose answer is lost.
 var errSilent = errors.New("the test kit lost the answer of the other service")
 

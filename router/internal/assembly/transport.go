@@ -113,6 +113,8 @@ type Handler struct {
 	Type string
 	// Run decodes and handles. Only a batch has several messages.
 	Run func(ctx context.Context, msgs []*message.Message) error
+	// RunFailure decodes, and runs the failure handler. It is nil without one.
+	RunFailure func(ctx context.Context, msg *message.Message, cause error) error
 }
 
 // Opener is a broker that brings its own settings to service.OpenOn.

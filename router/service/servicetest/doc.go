@@ -28,8 +28,8 @@
 //
 // # What it checks
 //
-// [Service.Deliver] follows the messages through every handler, batch and call that they reach, also by way of what
-// handlers publish. For each delivery, it does the following:
+// [Service.Deliver] follows the messages through every handler, batch, call and failure handler that they reach, also by way
+// of what handlers publish. For each delivery, it does the following:
 //
 //   - It cuts the connection before and after each statement, redelivers the message, delivers two copies at once, and
 //     loses the response of a call. The tables and each [sekalitest.Counter] must be as after an undisturbed run.
@@ -79,6 +79,7 @@
 //     not simulated, so their messages race in the test.
 //   - A message that waits in its lane takes part in no race until the earlier ones are done. To race it, send it in a
 //     later Deliver.
+//   - A pending message runs again after every commit. In production, only a commit in its own lane ends its delay.
 //   - The test does not know what the status codes of another service mean.
 //   - The test's database is never slow, so a handler that swallows a timeout passes.
 //   - Package variables survive the simulated restarts, and can hide mistakes.

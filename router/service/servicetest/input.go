@@ -42,7 +42,8 @@ func Send[T any](topic service.Topic[T], v T, headers ...string) Input {
 }
 
 // Elapse lets time pass for the timers that earlier calls of Deliver have set. Those that become due are delivered.
-// Handlers still see the real clock.
+// A pending message runs again if its delay is over, and is given up if the time of its retry schedule is, see
+// [service.NotYet]. Handlers still see the real clock.
 func Elapse(d time.Duration) Input { return Input{faults.Input{Elapse: d}} }
 
 // Job is a producer that is run again after every failure, and once more after its success, as by a scheduler that

@@ -104,7 +104,7 @@ func wantStock(t *testing.T, shop *servicetest.Service, want int) {
 
 // lineOf returns the file and line that ends with "// line: " and the name.
 func lineOf(t *testing.T, name string) string {
-	for _, file := range []string{"rig_test.go", "mistakes_test.go", "watermill_test.go"} {
+	for _, file := range []string{"rig_test.go", "mistakes_test.go", "watermill_test.go", "pending_test.go", "failure_test.go"} {
 		code, err := os.ReadFile(file)
 		testkit.Must(t, err)
 		if before, _, ok := strings.Cut(string(code), "// line: "+name+"\n"); ok {

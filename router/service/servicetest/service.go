@@ -115,6 +115,9 @@ func start[DB, C any](
 		if names := s.Unreached(); len(names) > 0 && !t.Failed() {
 			t.Logf("servicetest: not tested, because no message reached them: the handlers of %s", strings.Join(names, ", "))
 		}
+		if pending := s.app.Pending(); len(pending) > 0 {
+			t.Logf("servicetest: still pending: %s", strings.Join(pending, ", "))
+		}
 	})
 
 	return s
@@ -148,6 +151,12 @@ func instanceOf(s faults.Service) instance {
 // through the pool, an ignored write error on PostgreSQL, an in-memory counter that ends up in a row or header, and a
 // stale read that is only written to a log table.
 //
+// A message whose handler returns [service.NotYet] stays pending, also for later calls, and lets its lane pass. It runs again
+// after each message, request or job that succeeds, and when [Elapse] has used up its delay.
+//
+// A message goes to its failure handler after [service.Permanent], when it still fails after all others, or when Elapse has used
+// up its time for NotYet. The test logs the cause, and treats the failure handler as a handler. No injected fault leads there.
+//
 // A call fails the test if a repeat has no key or a new one, if different requests share a key, if the handler ignores
 // a lost response, or if it becomes uncertain despite Remembers, Find or FindBy. With MayRepeat, it must take effect at
 // least once, and needs a Counter, too. Timeout and FindAfter are shortened to 2 s.
@@ -165,7 +174,8 @@ func (s *Service) Deliver(t testing.TB, inputs ...Input) {
 }
 
 // Unreached returns the topics of the handlers that no message has reached yet, each followed by its Type in
-// parentheses if it has one. Handlers of a Watermill router appear by name. The test also logs them at its end.
+// parentheses if it has one. Handlers of a Watermill router appear by name, and failure handlers with " (OnFailure)".
+// The test also logs them at its end.
 func (s *Service) Unreached() []string { return s.app.Unreached() }
 
 // DB returns a pool for looking at the tables between deliveries, or for changing them.

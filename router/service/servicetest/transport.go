@@ -1,12 +1,15 @@
 package servicetest
 
 import (
+	"cmp"
 	"context"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/faults"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
@@ -47,9 +50,8 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 		standIn.Adapt(c, routes)
 
 		for _, r := range routes {
-			r.Config.MaxAttempts = maxAttempts
+			t.Consumes(subscriptionOf(r, c, standIn.Bindings))
 			observe(r, func(_ context.Context, h *assembly.Handler) string { return handlerName(r, h) })
-			t.Consumes(subscriptionOf(r, standIn.Bindings))
 		}
 
 		return nil
@@ -75,19 +77,30 @@ func (unrelayed) Relay(ctx context.Context, _ broker.Publisher) error {
 	return nil
 }
 
-func subscriptionOf(r *assembly.Route, bindings inprocess.Routes) faults.Subscription {
-	c := faults.Subscription{Topic: r.Topic, Lane: laneOf(r), Batch: r.Batch != nil}
+func subscriptionOf(r *assembly.Route, config *router.Config, bindings inprocess.Routes) faults.Subscription {
+	c := faults.Subscription{Topic: r.Topic, Lane: laneOf(r), Batch: r.Batch != nil, RetryWindow: retryWindow(r, config)}
 	c.Route = func(topic string, msg *message.Message) *message.Message {
 		return bindings.Route(r.Topics(), topic, msg)
 	}
 	for _, h := range r.Handlers {
-		c.Handlers = append(c.Handlers, handlerName(r, h))
+		c.Handlers = append(c.Handlers, withFailureHandler(handlerName(r, h), h)...)
 	}
 	if r.Call != nil {
 		c.Calls = &r.CallConfig
 	}
 
 	return c
+}
+
+// retryWindow returns the time of a route's retry schedule. Call it before observe, which replaces MaxAttempts.
+func retryWindow(r *assembly.Route, c *router.Config) time.Duration {
+	policy := settle.DefaultPolicy()
+	policy.MaxAttempts = cmp.Or(r.Config.MaxAttempts, c.Stack.MaxAttempts, policy.MaxAttempts)
+	if len(c.Stack.Delays) > 0 {
+		policy.Delays = c.Stack.Delays
+	}
+
+	return policy.RetryWindow()
 }
 
 // laneOf returns nil without Options.Lane. The service itself refuses a message in which the rule finds nothing.
@@ -111,17 +124,39 @@ func handlerName(r *assembly.Route, h *assembly.Handler) string {
 	return r.Topic + " (" + h.Type + ")"
 }
 
+// withFailureHandler returns the name of a handler, and the name of its failure handler if it has one.
+func withFailureHandler(name string, h *assembly.Handler) []string {
+	if h.RunFailure == nil {
+		return []string{name}
+	}
+
+	return []string{name, name + faults.FailureSuffix}
+}
+
 // observe wraps the funcs of a route, so that the test sees each run, and which handler it reaches.
 func observe(r *assembly.Route, nameOf func(context.Context, *assembly.Handler) string) {
+	r.Config.MaxAttempts = maxAttempts
+
 	for _, h := range r.Handlers {
 		run := h.Run
 		h.Run = func(ctx context.Context, msgs []*message.Message) error {
 			faults.ObserverOf(ctx).Reached(nameOf(ctx, h))
 			return run(ctx, msgs)
 		}
+
+		if runFailure := h.RunFailure; runFailure != nil {
+			h.RunFailure = func(ctx context.Context, msg *message.Message, cause error) error {
+				faults.ObserverOf(ctx).Reached(nameOf(ctx, h) + faults.FailureSuffix)
+				return runFailure(ctx, msg, cause)
+			}
+		}
 	}
 
 	inner := *r
+	if inner.FailureHandlers != nil {
+		r.FailureHandlers = observedFailures(inner.FailureHandlers)
+	}
+
 	switch {
 	case inner.Batch != nil:
 		r.Batch = func(ctx context.Context, msgs []*message.Message) error {
@@ -132,6 +167,21 @@ func observe(r *assembly.Route, nameOf func(context.Context, *assembly.Handler) 
 		r.Call = observed(inner.Call)
 	default:
 		r.Single = observed(inner.Single)
+	}
+}
+
+func observedFailures(find stack.FailureHandlers) stack.FailureHandlers {
+	return func(arrived *message.Message, cause error) message.NoPublishHandlerFunc {
+		handle := find(arrived, cause)
+		if handle == nil || !faults.ObserverOf(arrived.Context()).MayGiveUp(cause) {
+			return nil
+		}
+
+		run := observed(func(msg *message.Message) ([]*message.Message, error) { return nil, handle(msg) })
+		return func(msg *message.Message) error {
+			_, err := run(msg)
+			return err
+		}
 	}
 }
 

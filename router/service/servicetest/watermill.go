@@ -53,11 +53,10 @@ func (a *application) prepare(standIn *assembly.StandIn, c *router.Config, route
 
 	for _, r := range routes {
 		consumer := a.production.Host.Consumer(r.Topic)
-		r.Config.MaxAttempts = maxAttempts
-		observe(r, func(ctx context.Context, _ *assembly.Handler) string { return receiverOf(ctx, consumer) })
-		subscription := hostedSubscription(r, consumer)
+		subscription := hostedSubscription(r, c, consumer)
 		subscription.HostLane = a.service.Lane
 		a.broker.Consumes(subscription)
+		observe(r, func(ctx context.Context, _ *assembly.Handler) string { return receiverOf(ctx, consumer) })
 	}
 
 	return nil
@@ -87,8 +86,8 @@ func (a *application) check(routes []*assembly.Route) error {
 	return nil
 }
 
-func hostedSubscription(r *assembly.Route, consumer *mill.Consumer) faults.Subscription {
-	s := faults.Subscription{Topic: consumer.Name, Reads: consumer.Topics(), Lane: laneOf(r)}
+func hostedSubscription(r *assembly.Route, c *router.Config, consumer *mill.Consumer) faults.Subscription {
+	s := faults.Subscription{Topic: consumer.Name, Reads: consumer.Topics(), Lane: laneOf(r), RetryWindow: retryWindow(r, c)}
 	s.Route = func(topic string, msg *message.Message) *message.Message {
 		if !slices.Contains(s.Reads, topic) {
 			return nil
@@ -96,7 +95,7 @@ func hostedSubscription(r *assembly.Route, consumer *mill.Consumer) faults.Subsc
 		return msg.Copy()
 	}
 	for _, h := range consumer.Handlers {
-		s.Handlers = append(s.Handlers, h.Name)
+		s.Handlers = append(s.Handlers, withFailureHandler(h.Name, r.Handlers[0])...)
 	}
 	if r.Call != nil {
 		s.Calls = &r.CallConfig
