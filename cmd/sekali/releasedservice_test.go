@@ -94,6 +94,7 @@ func TestReleasedRoutesOfAService(t *testing.T) {
 	relay := s.spawn("outbox", "relay", "--unroutable-wait", "0")
 	s.until("the broker refused them", func() bool { return len(s.aside()) == 2 })
 	relay.interrupt()
+	s.exec("UPDATE sekali_outbox_aside SET parked_for = 0") // or the service's relay would send them
 	s.vars = s.aside()
 	s.vars["KEY"] = fmt.Sprint(s.call("dlq", "list", "--limit", "1", "--json").wants(exitDone).line()["key"]) // of letter 2
 

@@ -131,6 +131,34 @@ func TestACopyWithOnlyFailedWorkNeedsADecision(t *testing.T) {
 	})
 }
 
+func TestACopyNeverSendsTheParkedEventsOfItsOriginal(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		db := arrive(t, pool, "production").db
+		testkit.Exec(t, pool, "DELETE FROM sekali_outbox",
+			"INSERT INTO sekali_outbox_aside VALUES (1, 'paid', 'no+queue+is+bound+for+it', NULL), (2, 'placed', '', 7)")
+
+		changeServer(t, pool)
+		state, err := arrive(t, pool, "staging").State(t.Context())
+		testkit.Must(t, err)
+		if state.LastParked != 2 || len(state.Topics) != 1 {
+			t.Errorf("the copy withholds the parked rows up to %d, and the topics %q", state.LastParked, state.Topics)
+		}
+
+		found, err := Inspect(t.Context(), db)
+		testkit.Must(t, err)
+		if found.Work.Events != 1 || found.Failed.SetAside != 1 {
+			t.Errorf("the operator sees %+v and %+v", found.Work, found.Failed)
+		}
+
+		testkit.Must(t, Decide(t.Context(), db, found, Discard, inbox.Note{}))
+		all := testkit.Count(t, pool, "SELECT count(*) FROM sekali_outbox_aside")
+		forOperators := testkit.Count(t, pool, "SELECT count(*) FROM sekali_outbox_aside WHERE id = 1 AND parked_for = 0")
+		if all != 1 || forOperators != 1 {
+			t.Errorf("%d rows are left, and %d need an operator: want 1 and 1", all, forOperators)
+		}
+	})
+}
+
 // takeEvents returns the events that a running process may send. It skips the pauses of a settling.
 func takeEvents(t *testing.T, w *Watch) (ids []int64, settled bool) {
 	for {
