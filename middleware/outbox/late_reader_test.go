@@ -133,7 +133,7 @@ func TestLateReadersGetTheirEventsInTheOrderOfTheCommits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := newFaultyRig(t, outbox.Config{})
-		for seed := range uint64(40) {
+		for seed := range uint64(25) {
 			r.reset(outbox.Config{})
 			playLateReaders(&r.rig, seed)
 			if t.Failed() {

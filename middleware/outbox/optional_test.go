@@ -122,7 +122,7 @@ func TestNoFailureLosesAnEventWithoutAQueue(t *testing.T) {
 		r.write("clicks", "optional")
 		r.fault.Arm()
 		stop := r.relay(answering{broker.ErrNoRoute})
-		time.Sleep(2 * time.Second)
+		time.Sleep(300 * time.Millisecond) // the event is parked, and tried again
 		r.fault.Disarm()
 		time.Sleep(10 * time.Second)
 		stop()

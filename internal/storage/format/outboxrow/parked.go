@@ -36,7 +36,7 @@ func NeedsParking() string {
 	var matches []string
 	for _, text := range []string{
 		"no queue takes the message", "no queue is bound for it", "the exchange does not exist", "the queue does not exist",
-		BehindReason,
+		"no queue took it", BehindReason,
 	} {
 		matches = append(matches, "instr(reason, '"+url.QueryEscape(text)+"') > 0")
 	}

@@ -21,9 +21,9 @@ import (
 func (r *rig) sentAll(aside int) {
 	r.Helper()
 	r.eventually("an empty outbox", func() bool { return r.count("SELECT count(*) FROM sekali_outbox") == 0 })
-	if n := r.count("SELECT count(*) FROM sekali_outbox_aside"); n != aside {
-		r.Errorf("%d messages were set aside, want %d", n, aside)
-	}
+	r.eventually(fmt.Sprint(aside, " messages are set aside"), func() bool {
+		return r.count("SELECT count(*) FROM sekali_outbox_aside") == aside
+	})
 }
 
 // sender opens a service whose relay does not wait for a missing queue.

@@ -133,11 +133,7 @@ func continueAside(t *testing.T, r recording, base *shop.Shop) {
 	s.DeclareQueue(format8.Audits)
 	stop := s.Run()
 
-	aside, err := s.App.Outbox().Aside(t.Context(), 0, 100)
-	shop.Must(t, err)
-	for _, event := range aside {
-		shop.Must(t, s.App.Outbox().Retry(t.Context(), shop.Note, event.ID))
-	}
+	s.AwaitRows(0, "SELECT id FROM sekali_outbox_aside") // without an operator
 	s.SendTicket("first", format8.Unread) // a copy
 	s.RedriveAll()
 	s.AwaitRows(1, "SELECT id FROM applied WHERE id = 'unreadable'")
