@@ -24,7 +24,8 @@ const plainTable = `CREATE TABLE processed_messages (consumer_name VARCHAR(100) 
 func TestOpenRefuses(t *testing.T) {
 	t.Parallel()
 	const full = `CREATE TABLE processed_messages (consumer_name VARCHAR(100) NOT NULL, message_key VARCHAR(200) NOT NULL,
-		processed_at TIMESTAMPTZ NOT NULL DEFAULT now(), fingerprint BYTEA, content_print BYTEA`
+		processed_at TIMESTAMPTZ NOT NULL DEFAULT now(), fingerprint BYTEA, content_print BYTEA,
+		sekali_lane BYTEA, sekali_type BYTEA`
 	shared := testkit.NewPostgresDatabase(t)
 	admin := open(t, "postgres", shared)
 	var icu bool // some builds of the server are without it
