@@ -26,7 +26,8 @@ func TestOpenRefuses(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	const (
-		full = "CREATE TABLE processed_messages (consumer_name VARBINARY(100) NOT NULL, message_key VARBINARY(200) NOT NULL, processed_at DATETIME(6) NOT NULL, fingerprint VARBINARY(255), content_print VARBINARY(255)"
+		full = "CREATE TABLE processed_messages (consumer_name VARBINARY(100) NOT NULL, message_key VARBINARY(200) NOT NULL, processed_at DATETIME(6) NOT NULL, fingerprint VARBINARY(255), content_print VARBINARY(255), " +
+			"sekali_lane VARBINARY(200), sekali_type VARBINARY(200)"
 		key  = ", PRIMARY KEY (consumer_name, message_key))"
 		text = "message_key VARCHAR(200) CHARACTER SET utf8mb4 COLLATE "
 	)
