@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 )
 
-// ReturnPath says which events of a consumer's handlers come back to it. Watermill does not tell whether a publisher and a
+// ReturnPath says which events of a consumer's handlers come back to it. Watermill does not say whether a publisher and a
 // subscriber share a broker, so an event to the consumer's own topic may also be on its way to another one. It is taken to
 // come back, except in the two cases that are likely a bridge:
 //
