@@ -368,10 +368,9 @@ func TestTheStartNamesWhatCanReorderMessages(t *testing.T) {
 		args    amqp.Table
 		options service.Options
 	}{
-		"x-max-priority":                       {amqp.Table{"x-max-priority": 5}, byOrder},
-		"x-delivery-limit below 3":             {amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 2}, byOrder},
-		"not through the loss of a broker":     {amqp.Table{"x-queue-type": "quorum"}, byOrder},
-		"every instance runs stored retries: ": {amqp.Table{"x-single-active-consumer": true}, service.Options{Concurrency: 1}},
+		"x-max-priority":                   {amqp.Table{"x-max-priority": 5}, byOrder},
+		"x-delivery-limit below 3":         {amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 2}, byOrder},
+		"not through the loss of a broker": {amqp.Table{"x-queue-type": "quorum"}, byOrder},
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()

@@ -55,19 +55,20 @@ func TestSendLaneSendsDifferentLanesSideBySide(t *testing.T) {
 	s := new(sink)
 	s.fault = func(body string) error {
 		if body == "a/2" {
-			testkit.Poll(testkit.Patience, func() bool { return len(s.all()) > 1 })
+			testkit.Poll(testkit.Patience, func() bool { return len(s.all()) > 2 })
 		}
 		return nil
 	}
 	app := open(t, sqlite(t), service.Watermill, service.Config{Name: "shop", SendLane: laneOfBody})
 	p := app.Publisher("events", s)
 	testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error {
-		return p.Publish("t", eventIn(ctx, "a/1"), eventIn(ctx, "a/2"), eventIn(ctx, "a/3"), eventIn(ctx, "b/1"))
+		// The relay's first event of a topic goes alone, and so does the first event of each page.
+		return p.Publish("t", eventIn(ctx, "a/0"), eventIn(ctx, "a/1"), eventIn(ctx, "a/2"), eventIn(ctx, "a/3"), eventIn(ctx, "b/1"))
 	}))
 
 	defer start(t, app)()
-	s.await(t, 4)
-	s.has(t, "a/1", "b/1", "a/2", "a/3")
+	s.await(t, 5)
+	s.has(t, "a/0", "a/1", "b/1", "a/2", "a/3")
 }
 
 func TestSendLaneKeepsEachLaneInOrderThroughFailures(t *testing.T) {

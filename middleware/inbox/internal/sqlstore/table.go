@@ -39,17 +39,18 @@ type Table struct {
 const MaxOptional = 4
 
 // OptionalColumns continues a list of columns with those optional columns that the table has.
-func (t Table) OptionalColumns() (list string) {
+func (t Table) OptionalColumns() string {
+	var fingerprint, content, lanes string
 	if t.Fingerprint {
-		list += ", fingerprint"
+		fingerprint = ", fingerprint"
 	}
 	if t.Content {
-		list += ", content_print"
+		content = ", content_print"
 	}
 	if t.Lanes {
-		list += ", sekali_lane, sekali_type"
+		lanes = ", sekali_lane, sekali_type"
 	}
-	return list
+	return fingerprint + content + lanes
 }
 
 // AppendOptional appends a claim's value for each of OptionalColumns. Nil is NULL.
@@ -71,11 +72,12 @@ func (t Table) AppendOptional(values [][]byte, c driver.Claim) [][]byte {
 }
 
 // OptionalValues continues a list of values with those for OptionalColumns. write returns the SQL for one value.
-func (t Table) OptionalValues(c driver.Claim, write func(value []byte) string) (list string) {
+func (t Table) OptionalValues(c driver.Claim, write func(value []byte) string) string {
+	list := make([]string, 1, 1+MaxOptional) // the empty first element makes the leading comma
 	for _, value := range t.AppendOptional(make([][]byte, 0, MaxOptional), c) {
-		list += ", " + write(value)
+		list = append(list, write(value))
 	}
-	return list
+	return strings.Join(list, ", ")
 }
 
 // Prints selects the fingerprint and the content print of the claim p, with null for a missing column.
