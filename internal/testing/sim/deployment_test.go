@@ -96,9 +96,17 @@ func (d *deployment) open(p *process) (*instance, error) {
 
 	config := d.config
 	config.Logger = p.logger
-	app, err := service.OpenOn(p.ctx, sqliteinbox.Database(pool, d.store), d.world.broker.connect(p, config.Name), config)
+	db := sqliteinbox.Database(pool, d.store)
 
-	return &instance{process: p, app: app, pool: pool}, err
+	in := &instance{process: p, pool: pool}
+	var err error
+	if config.Exchange != "" { // the simulated broker has no exchanges
+		in.app, err = service.Open(p.ctx, db, service.InProcess, config)
+	} else {
+		in.app, err = service.OpenOn(p.ctx, db, d.world.broker.connect(p, config.Name), config)
+	}
+
+	return in, err
 }
 
 // suspend signals all processes, and starts no new ones until resume is called.

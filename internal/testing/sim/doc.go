@@ -86,6 +86,18 @@
 //	all runs fail for 1 or 5 min, with default backoffs   1.4                 90 s
 //	random faults of faults_test.go                       5                   3 min
 //
+// # Orders
+//
+// The files orders_*_test.go are a fifth scenario. The four events of each order arrive in a drawn order, with duplicates and
+// the faults of faults_test.go, and an early one returns service.NotYet. Some payments are declined, always fail or never come,
+// and a failure handler cancels their orders. Odd seeds use the broker of the lanes. Even seeds run on service.InProcess with an
+// Exchange, where an audit with service.MatchAll gets each event, too.
+//   - Each order's journal equals a model's: each handler and failure handler takes effect once, and after each commit, the
+//     oldest event that is not early runs next.
+//   - Within three minutes after the faults, only the events that wait for their time limit are left, even with a delay of an hour.
+//   - No event is given up before its time, and none becomes a dead letter.
+//   - The health has no problem, caveat or notice while events are pending.
+//
 // # What it cannot see
 //
 //   - The dead letters of lanes are not redriven, and Kafka's stored positions are not used.
@@ -100,13 +112,14 @@
 //
 // # Running and repeating seeds
 //
-//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills, 4 episodes, 4 setbacks
-//	go test ./internal/testing/sim -tags long                                            # 300, 1,000, 100 and 300
+//	go test ./internal/testing/sim                                                       # 12 seeds, 6 drills, 4 episodes, 4 setbacks, 2 markets
+//	go test ./internal/testing/sim -tags long                                            # 300, 1,000, 100, 300 and 40
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 301 -sim.seeds 500 -sim.counts
 //	go test ./internal/testing/sim -run Invariants -v -sim.seed 7 -sim.seeds 1 -sim.trace
 //	go test ./internal/testing/sim -run Truth -v -sim.seed 101 -sim.seeds 100            # only drills
 //	go test ./internal/testing/sim -run Health -v -sim.seeds 19 -sim.counts              # each episode once
 //	go test ./internal/testing/sim -run Lanes -v -sim.seeds 300 -sim.counts              # only lanes
+//	go test ./internal/testing/sim -run Orders -v -sim.seeds 40 -sim.counts              # only orders
 //
 // A process uses one core, so give each core its own range. A failure prints the command that repeats it. In the trace,
 // search for VIOLATION, FAULT and the order's ID.
@@ -119,7 +132,7 @@
 // The history of a seed is its operations, with their order and their simulated times. TestSeedsRepeatTheirHistory runs
 // seeds of each scenario twice, and fails on any difference: 2 seeds of each, and 50 with the tag long.
 //
-//	go test ./internal/testing/sim -run SeedsRepeat/lanes -v -sim.seeds 200   # or faults, drills, health
+//	go test ./internal/testing/sim -run SeedsRepeat/lanes -v -sim.seeds 200   # or faults, drills, health, orders
 //
 // A bubble simulates only the clock. If one event wakes two handlers, they race for the writers' queue of their process,
 // and Go's runtime picks the winner: by preemption, by the random order of timers and of a select's cases, or by the

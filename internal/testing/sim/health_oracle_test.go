@@ -91,12 +91,20 @@ func (s *shift) look(reader string, read func() health.Health) health.Health {
 			s.failf("false green at %s: work is %s old, and %s says: %s", began, waited, reader, describeHealth(h))
 		}
 	case int64(began) >= s.greenFrom.Load():
-		if s.count("look: must be green"); h.Headline() != "Healthy" {
+		if s.count("look: must be green"); !s.isGreen(h) {
 			s.failf("false alarm at %s: %s says: %s", began, reader, describeHealth(h))
 		}
 	}
 
 	return h
+}
+
+func (s *shift) isGreen(h health.Health) bool {
+	if s.seesNoBroker {
+		return h.Headline() == "No known problems" && len(h.Caveats) == 0
+	}
+
+	return h.Headline() == "Healthy"
 }
 
 // checkKind requires a problem that names the incident, in the database of the service that has it.

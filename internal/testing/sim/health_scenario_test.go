@@ -41,6 +41,7 @@ type shift struct {
 	plan          shiftPlan
 	shop, billing *deployment
 	system        *system.System // as operators see it
+	seesNoBroker  bool           // as on service.InProcess
 
 	orders    atomic.Int64
 	closed    atomic.Bool  // no customers come

@@ -17,6 +17,7 @@ import (
 // records in order. A former owner's handlers may still run, but their acks no longer count.
 type laneLog struct {
 	server *brokerServer // its mu guards all fields, also of partitions and members
+	topic  string
 	// offsets: a new owner gets all records from the first unacknowledged one, as on Kafka. Otherwise it gets only the
 	// unacknowledged records, as on Artemis.
 	offsets    bool
@@ -57,8 +58,8 @@ type ownership struct {
 }
 
 // addLaneLog makes all subscriptions to topics read one log.
-func (b *brokerServer) addLaneLog(partitions, prefetch int, offsets bool) *laneLog {
-	b.lanes = &laneLog{server: b, offsets: offsets, prefetch: prefetch}
+func (b *brokerServer) addLaneLog(topic string, partitions, prefetch int, offsets bool) *laneLog {
+	b.lanes = &laneLog{server: b, topic: topic, offsets: offsets, prefetch: prefetch}
 	for range partitions {
 		b.lanes.partitions = append(b.lanes.partitions, new(logPartition))
 	}

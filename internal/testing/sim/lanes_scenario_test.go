@@ -84,7 +84,7 @@ type bank struct {
 
 func newBank(w *world, p bankPlan, file *storage) *bank {
 	b := &bank{world: w, plan: p, byAccount: map[string][]transfer{}, bankModel: bankModel{balances: map[string]int64{}}}
-	b.log = w.broker.addLaneLog(p.partitions, p.prefetch, p.offsets)
+	b.log = w.broker.addLaneLog(transfers.Name, p.partitions, p.prefetch, p.offsets)
 
 	d := &deployment{db: newDatabase(w, "bank", file), replicas: p.replicas, setUp: b.setUp}
 	d.store.AllowLossOnPowerFailure = true

@@ -131,6 +131,10 @@ var families = []family{
 		file := filesOf(schema, "shop")["shop"]
 		return inWorld(t, seed, nil, func(w *world) { newBank(w, newBankPlan(seed), file).run() })
 	}},
+	{"orders", "TestOrdersEndAsTheirModelSays", func(t *testing.T, seed uint64) result {
+		file := filesOf(schema, "shop")["shop"]
+		return inWorld(t, seed, nil, func(w *world) { newMarket(w, newMarketPlan(seed), file).run() })
+	}},
 }
 
 // digests has the digest of each seed that has run, by the name of its subtest. So the run of a family's own test counts

@@ -53,7 +53,7 @@ func (t *transport) Count(_ context.Context, name string) (broker.Count, error) 
 
 	t.server.mu.Lock()
 	defer t.server.mu.Unlock()
-	if log := t.server.lanes; log != nil && name == t.Queue(transfers.Name) {
+	if log := t.server.lanes; log != nil && name == t.Queue(log.topic) {
 		return log.count(), nil
 	}
 	q := t.server.queues[name]
