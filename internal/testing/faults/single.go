@@ -157,10 +157,11 @@ func (s *single[M]) alone(handler, next function[M], p parcel, r *result, once b
 			called = true
 			return s.handle(ctx, handler, []parcel{p}, attempt > 1, r)
 		})
+		copyIsAtWork := out == inbox.Later && !errors.Is(err, txn.ErrNotYet)
 		switch {
 		case err == nil:
 			return
-		case out == inbox.Later && time.Since(start) < waits: // another copy is at work
+		case copyIsAtWork && time.Since(start) < waits:
 			time.Sleep(10 * time.Millisecond)
 			continue
 		case try == tries, once, inbox.ClassOf(err) == driver.Permanent:
