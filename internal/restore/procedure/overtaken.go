@@ -37,8 +37,8 @@ func decideOvertaken(in incident, startedEarly databases, overtaken []consumerEv
 	for _, consumer := range slices.Sorted(maps.Keys(byConsumer)) {
 		events := byConsumer[consumer]
 		found.acceptWith("--skip", stepOvertaken)
-		found.addf(Problem, "%s: the replay went on without %s whose handler failed, so later messages ran first. "+
-			"Check these events with %s: %s. Then: %s", consumer, advice.Plural(len(events), "message"),
+		found.addf(Problem, "%s: the replay went on without %s whose handler failed or returned NotYet, so later "+
+			"messages ran first. Check these events with %s: %s. Then: %s", consumer, advice.Plural(len(events), "message"),
 			advice.Explain.With("ID"), listKeys(events), in.command("--skip", stepOvertaken))
 	}
 

@@ -105,6 +105,24 @@ func TestPendingRowsKeepTheirOrderWhateverTheClocksSay(t *testing.T) {
 	})
 }
 
+func TestThePendingRowsOfABackupRunAfterEachReplayedRow(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		l := newPendingLane(t, database)
+		l.want("p1 p2", "p1", "p2")
+		for _, name := range []string{"x", "p3", "y"} {
+			replayed := message.NewMessage(name, nil)
+			replayed.Metadata[wire.HeaderReplay] = wire.Reread
+			testkit.Must(t, l.PutLast(t.Context(), queued.Row{Message: replayed, Lane: "a"}))
+		}
+
+		testkit.Must(t, l.PutReplayFirst(t.Context()))
+		l.want("x p1 p2 p3 y p1 p2 p3")
+		if n, err := l.CountReread(t.Context()); n != 0 || err != nil {
+			t.Errorf("%d records count as unfinished: %v", n, err)
+		}
+	})
+}
+
 func TestACommitRepeatsOnlyTheOldestPendingRows(t *testing.T) {
 	l := newPendingLane(t, "sqlite")
 	var all []string

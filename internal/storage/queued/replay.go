@@ -50,7 +50,8 @@ func (u Queue) Leaders(ctx context.Context) (all []Leader, err error) {
 }
 
 // PutReplayFirst moves the live rows of each lane with a Leader to the end of that lane. They keep their order, and lose
-// their due times. Call it only while no live row may run.
+// their due times. Pending rows stay, because they are older than the replay, and block none of it. Call it only while no
+// live row may run.
 func (u Queue) PutReplayFirst(ctx context.Context) error {
 	var lanes []LaneID
 	err := u.db.Read(ctx, func(q *sqldb.Tx) {
@@ -74,7 +75,7 @@ func (u Queue) moveLiveRowsLast(q *sqldb.Tx, lane LaneID) {
 	const kept = "broker, topic, lane, lane_name, event_id, uuid, metadata, payload, created_at"
 
 	u.lockFront(q, lane) // new live rows wait for this transaction
-	live := u.rows(byLane) + " AND lane = " + lane.literal() + " AND NOT " + isLeader(q.Dialect)
+	live := u.rows(byLane) + " AND lane = " + lane.literal() + " AND NOT " + isLeader(q.Dialect) + " AND NOT " + isPending
 	for _, id := range sqldb.Column[int64](q, "SELECT id"+live+" ORDER BY behind, id FOR UPDATE") {
 		last := q.Insert("INSERT INTO "+Table+" (behind, "+kept+") SELECT 1, "+kept+" FROM "+Table+" WHERE id = ?", id)
 		payloadParts.Move(q, id, last)

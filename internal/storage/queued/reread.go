@@ -62,8 +62,12 @@ func (u Queue) RereadFronts(ctx context.Context) (all []Front, err error) {
 	return all, err
 }
 
-// CountReread counts the unfinished records that a recovery has read again.
+// CountReread counts the unfinished records that a recovery has read again. A pending one may wait for a record that is
+// yet to come, so it does not count.
 func (u Queue) CountReread(ctx context.Context) (n int64, err error) {
-	err = u.db.Read(ctx, func(q *sqldb.Tx) { q.One([]any{&n}, "SELECT count(*)"+u.rows(byLane)+isReread) })
+	err = u.db.Read(ctx, func(q *sqldb.Tx) {
+		q.One([]any{&n}, "SELECT count(*)"+u.rows(byLane)+isReread+" AND NOT "+isPending)
+	})
+
 	return n, err
 }
