@@ -105,6 +105,32 @@ func TestPendingRowsKeepTheirOrderWhateverTheClocksSay(t *testing.T) {
 	})
 }
 
+// Otherwise a message that polls looks like a backlog which its consumer never takes.
+func TestAPendingRowIsNoBacklogWhileItRuns(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		l := newPendingLane(t, database)
+		l.want("p1", "p1")
+		l.add("x")
+
+		var pages []queued.Page
+		for _, want := range []string{"x", "p1"} {
+			var err error
+			pages, err = l.Exchange(t.Context(), pages, queued.Demand{Pages: 1})
+			if err != nil || len(pages) != 1 || pages[0].Message.UUID != want {
+				t.Fatalf("want %s, got %d pages: %v", want, len(pages), err)
+			}
+		}
+
+		testkit.Must(t, l.db.Read(t.Context(), func(q *sqldb.Tx) {
+			for _, s := range append(queued.Summarize(q), queued.SummarizeFirst(q, 10)...) {
+				if s.Pending != 1 || s.Ready != 0 {
+					t.Errorf("the summary is %+v", s)
+				}
+			}
+		}))
+	})
+}
+
 func TestThePendingRowsOfABackupRunAfterEachReplayedRow(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		l := newPendingLane(t, database)

@@ -23,7 +23,7 @@ type Summary struct {
 	Ready int64
 	// Retries counts the front rows whose messages have failed.
 	Retries int64
-	// Pending counts the rows whose handlers have returned service.NotYet. They are neither Retries nor Behind.
+	// Pending counts the rows whose handlers have returned service.NotYet. They are not Ready, Retries or Behind.
 	Pending int64
 	// Holds counts the front rows that stand for dead letters.
 	Holds int64
@@ -127,7 +127,7 @@ func summarizeRows(q *sqldb.Tx, rows string, args ...any) (all []Summary) {
 		all = append(all, s)
 	}, "SELECT "+withoutMark("broker")+", topic, count(*), count(CASE WHEN behind = 1 THEN 1 END), "+
 		"count(CASE WHEN behind = 2 THEN 1 END), "+
-		"count(CASE WHEN behind = 0 AND (due_at <= now() OR holder <> '') THEN 1 END), "+
+		"count(CASE WHEN behind = 0 AND (due_at <= now() OR holder <> '') AND NOT ("+isPending+") THEN 1 END), "+
 		"count(CASE WHEN behind = 0 AND "+IsRetry+" THEN 1 END), "+
 		"count(CASE WHEN behind <> 1 AND "+isPending+" THEN 1 END), "+
 		"count(CASE WHEN "+IsHold(q.Dialect)+" THEN 1 END), "+
