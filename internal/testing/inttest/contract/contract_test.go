@@ -76,7 +76,8 @@ var promises = []promise{
 	{
 		name: "early", title: "early messages wait", recent: true,
 		text: "After `service.NotYet`, a message runs again on time, and is no failure. In a lane, later messages pass it, and " +
-			"it runs right after the one that it needs, also through crashes and a restore.",
+			"it runs right after the one that it needs, also through crashes and a restore. " +
+			"`sekali recover` may report it as overtaken.",
 		scenarios: []scenario{
 			{name: "orders", play: ordersInDrawnOrder},
 			{name: "polls", play: pendingPayment},

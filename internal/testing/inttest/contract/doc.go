@@ -24,6 +24,9 @@
 // and a scenario asks poisonsEachFailure where that changes what it expects. On mill-pair-lanes, a filter poisons only
 // permanent errors. After each scenario of these paths, the poison topic may have only jobs whose handler has failed.
 //
+// With the tag long, early/orders has 200 orders, whose events arrive in an order that -seed draws, and early/polls logs the
+// times of 100 polls. The scenarios */restore add a second service, and run on the paths that hasRestoreDrill names.
+//
 // The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
 // on the paths that have inSilence. They mostly wait, so run them all at once:
 //
@@ -38,8 +41,8 @@
 // the service must still work. A command of the CLI must not report a success that it has not had.
 //
 // By default, the sweep runs a sample, which -seed chooses: one fault for half of the requests that move a message, and
-// for a few others. The flag -whole runs all faults, as "make test-sweep" does. A run is named
-// PATH/STORY/STEP/FAULT:
+// for a few others. The flag -whole runs all faults, as "make test-sweep" does. The stories early and given-up need
+// that flag or the tag long. A run is named PATH/STORY/STEP/FAULT:
 //
 //	go test ./contract -whole -run 'Sweep/rabbitmq/letter/redrive:basic.publish/dies-after'
 //

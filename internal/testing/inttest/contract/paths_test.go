@@ -118,7 +118,7 @@ var paths = []path{
 	},
 	{
 		name: "artemis", broker: "Artemis", entry: "`service.Open`", tier: fullTier,
-		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue}, inSilence: rightBooks,
+		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue, replayWithoutLanes}, inSilence: rightBooks,
 	},
 	{
 		name: "kafka", broker: "Kafka", entry: "`service.Open`", tier: fullTier,
@@ -153,7 +153,7 @@ var paths = []path{
 	{
 		name: "mill-pair-lanes", broker: "`sekaliamqp`, single active consumer", entry: filterEntry, tier: longTier,
 		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), wiring: withPoisonFilter,
-		gaps: []gap{needsLane, sampledDepths}, inSilence: takeover,
+		gaps: []gap{needsLane, replayWithoutLanes, sampledDepths}, inSilence: takeover,
 	},
 	{
 		name: "mill-pair-rule", broker: "`sekaliamqp`, your own quorum queues", entry: attachEntry + " with `Options.Lane`",
@@ -166,7 +166,8 @@ var paths = []path{
 	},
 	{
 		name: "mill-newrouter", broker: "`sekaliamqp`, single active consumer", entry: "`app.NewRouter`", tier: fullTier,
-		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), wiring: byNewRouter, gaps: []gap{needsLane, sampledDepths},
+		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), wiring: byNewRouter,
+		gaps: []gap{needsLane, replayWithoutLanes, sampledDepths},
 	},
 	{
 		name: "mill-amqp", broker: "watermill-amqp", entry: attachEntry, tier: longTier,
@@ -190,15 +191,16 @@ var paths = []path{
 	},
 	{
 		name: "mill-kafka", broker: "watermill-kafka", entry: attachEntry, tier: longTier,
-		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, admitsNoDepths},
+		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, replayWithoutLanes, admitsNoDepths},
 	},
 	{
 		name: "mill-kafka-poison", broker: "watermill-kafka", entry: poisonEntry, tier: longTier,
-		server: onStock("kafka"), enter: watermillOn("kafka"), wiring: withPoisonQueue, gaps: []gap{needsLane, admitsNoDepths},
+		server: onStock("kafka"), enter: watermillOn("kafka"), wiring: withPoisonQueue,
+		gaps: []gap{needsLane, replayWithoutLanes, admitsNoDepths},
 	},
 	{
 		name: "mill-sql", broker: "watermill-sql", entry: attachEntry, tier: longTier,
-		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, admitsNoDepths},
+		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, replayWithoutLanes, admitsNoDepths},
 	},
 	{
 		name: "mill-nats", broker: "watermill-nats (JetStream)", entry: attachEntry, tier: longTier,
@@ -249,6 +251,11 @@ var (
 	needsLane      = gap{
 		promise: "lane", cell: "with `Config.Lane`",
 		reason: "A Watermill message has no key. `Config.Lane` returns it: the record key on Kafka, or any metadata elsewhere.",
+	}
+	// replayWithoutLanes skips no scenario: early/restore then expects what a path without lanes keeps.
+	replayWithoutLanes = gap{
+		promise: "early", cell: "after its delay in a replay",
+		reason: "`sekali recover` replays outside the lanes, so no commit wakes a replayed message that is early.",
 	}
 	sampledDepths = gap{
 		promise: "operators", cell: "while an instance runs",

@@ -142,11 +142,11 @@ func pendingPayment(b *bank) {
 	for _, gap := range gaps {
 		total += gap
 	}
-	slices.Sort(gaps)
-	median := gaps[polls/2]
-	b.t.Logf("%d polls took %s: the shortest %s, the median %s, the longest %s", polls, total, gaps[0], median, gaps[polls-1])
-	if gaps[0] < interval || median > interval+tolerance { // a busy machine delays single polls
-		b.t.Errorf("the polls are not %s apart: %s", interval, gaps)
+	b.t.Logf("%d polls took %s, each between %s and %s", polls, total, slices.Min(gaps), slices.Max(gaps))
+	for ten := range slices.Chunk(gaps, 10) { // a busy machine delays most polls, but a backoff delays them all
+		if shortest := slices.Min(ten); shortest < interval || shortest > interval+tolerance {
+			b.t.Errorf("these polls are not %s apart: %s", interval, ten)
+		}
 	}
 
 	b.submit(settlement)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -40,6 +41,9 @@ func (b restoredBank) sell(all ...job) {
 	b.t.Helper()
 	var msgs []*message.Message
 	for _, o := range b.envelopes(all) {
+		if o.laneHeader == wire.RecordKey {
+			o.laneHeader = wire.HeaderSendKey
+		}
 		msgs = append(msgs, o.message(b.t))
 	}
 	body, err := json.Marshal(msgs)
@@ -74,24 +78,30 @@ func (b restoredBank) backUp() {
 	b.start()
 }
 
-// restoreAndRecover follows docs/operations/recovery.md. The recovery must leave nothing for the operator.
-func (b restoredBank) restoreAndRecover() {
+// restoreAndRecover follows docs/operations/recovery.md, and returns the command after its end.
+func (b restoredBank) restoreAndRecover() *process.Process {
 	b.t.Helper()
 	b.onEachTable("DELETE FROM %1$I; INSERT INTO %1$I (%2$s) OVERRIDING SYSTEM VALUE SELECT %2$s FROM backup.%1$I")
 
-	cmd := b.command("recover", "bank", "--why", "restored the backup", "--yes")
-	cmd.Env = []string{"SEKALI_INBOX_BANK=" + b.database, "SEKALI_INBOX_TILL=" + b.till.database, "SEKALI_WHO=ada"}
-	cli := process.Start(b.t, cmd)
-	b.t.Cleanup(func() { b.t.Logf("sekali recover:\n%s%s", &cli.Out, &cli.Log) })
-
-	cli.Until(b.t, "the command asks for the start", func() bool {
-		return cli.Out.Count("Start the service")+cli.Log.Count("Start the service") > 0
-	})
+	cli := b.startRecover()
+	cli.Until(b.t, "the command asks for the start", func() bool { return cli.Out.Count("Start the service")+cli.Log.Count("Start the service") > 0 })
 	b.launch() // a service on hold need not be ready
 	b.until("the recovery has ended", func() bool { return !cli.Alive() })
-	if status := cli.Cmd.ProcessState.ExitCode(); status != 0 {
-		b.t.Errorf("sekali recover exits with status %d", status)
-	}
+
+	return cli
+}
+
+func (b restoredBank) startRecover(flags ...string) *process.Process {
+	cmd := b.command(append([]string{"recover", "bank", "--why", "restored the backup", "--yes"}, flags...)...)
+	cmd.Env = []string{"SEKALI_INBOX_BANK=" + b.database, "SEKALI_INBOX_TILL=" + b.till.database, "SEKALI_WHO=ada"}
+	cli := process.Start(b.t, cmd)
+	b.t.Cleanup(func() {
+		if b.t.Failed() {
+			b.t.Logf("sekali recover:\n%s", &cli.Out)
+		}
+	})
+
+	return cli
 }
 
 // finish sends a last job of each account, which follows all repeated events, and checks the books of both services.
@@ -116,6 +126,10 @@ func (b restoredBank) finish(promised sequence) {
 // earlyJobsInReplay has three orders whose events arrive backwards. The first is pending in the backup, the second is lost as a
 // whole, and the third is pending until after the recovery.
 func earlyJobsInReplay(plain *bank) {
+	isOutsideLanes := func(g gap) bool { return g.reason == replayWithoutLanes.reason }
+	if slices.ContainsFunc(pathNamed(plain.settings.Path).gaps, isOutsideLanes) && !*tryGaps {
+		plain.server.lanes = false
+	}
 	plain.settings.MaxAttempts = patientAttempts
 	promised := plain.relyOnLanes()
 	b := plain.withTill()
@@ -141,7 +155,11 @@ func earlyJobsInReplay(plain *bank) {
 	lost, secondPlaced := backwards("b")
 	stillEarly, thirdPlaced := backwards("c")
 	sell(slices.Concat(lost, stillEarly, []job{secondPlaced, firstPlaced})...)
-	b.restoreAndRecover()
+	if first := b.restoreAndRecover(); first.Cmd.ProcessState.ExitCode() != 0 {
+		// It names the early jobs that the replay went on without. Once they have run, no other problem may be left.
+		b.awaitEvents()
+		b.startRecover("--skip", "overtaken").AwaitSuccess(b.t)
+	}
 
 	sell(thirdPlaced)
 	b.finish(promised)
@@ -167,6 +185,6 @@ func cancellationsInReplay(plain *bank) {
 	sell()
 	b.backUp()
 	sell()
-	b.restoreAndRecover()
+	b.restoreAndRecover().AwaitSuccess(b.t)
 	b.finish(promised)
 }
