@@ -143,6 +143,10 @@ func (m *market) run() {
 	operators := m.watchHealth()
 	defer operators.stop()
 
+	if m.log != nil { // the log assigns partitions only after a change, and this producer ends, also during an outage
+		operators.repeat("assignments", time.Second, func() { m.log.change(func() {}) })
+	}
+
 	var senders sync.WaitGroup
 	for _, o := range m.orders {
 		senders.Go(func() { m.sendOrder(o) })
