@@ -130,12 +130,12 @@ func TestOneHandlersFailureRollsBackAllAndNamesIt(t *testing.T) {
 		add  func(*service.App)
 		want string
 	}{
-		"error":     {failing(func() error { return errNoStock }), `the handler of "#": ` + errNoStock.Error()},
-		"permanent": {failing(func() error { return service.Permanent(errNoStock) }), `the handler of "#": ` + errNoStock.Error()},
+		"error":     {failing(func() error { return errNoStock }), `the handler of #: ` + errNoStock.Error()},
+		"permanent": {failing(func() error { return service.Permanent(errNoStock) }), `the handler of #: ` + errNoStock.Error()},
 		"panic":     {failing(func() error { panic("no audit table") }), "no audit table"},
 		"undecodable": {func(app *service.App) {
 			service.Handle(app, service.Topic[[]int]{Name: "#"}, func(context.Context, []int) error { return nil }, audit)
-		}, `the handler of "#"`},
+		}, `the handler of #`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -218,7 +218,7 @@ func TestTwoHandlersCannotPublishOneDerivedID(t *testing.T) {
 	start(t, app)
 
 	s.sendTo("events", "order.placed", "a", 1)
-	testkit.Says(t, s.onlyLetter(app).Error, `the handler of "order.#"`, "Topic.EventID")
+	testkit.Says(t, s.onlyLetter(app).Error, `the handler of order.#`, "Topic.EventID")
 }
 
 func TestAnAuditTrailTakesNoEventFromTheNextRelease(t *testing.T) {

@@ -70,14 +70,15 @@ func (f *FailureHandler) inRouter(c *mill.Consumer) (*FailureHandler, error) {
 	return &FailureHandler{decodes: f.decodes, run: run}, c.ExpectFailures()
 }
 
-// handlerError is the error of one of several handlers of a message.
+// handlerError is the error of one of several handlers of a message. The topic has no quotes, or operators would see "#" in
+// its place, as they do for all quoted values.
 type handlerError struct {
 	handler *handler
 	err     error
 }
 
 func (e *handlerError) Error() string {
-	return fmt.Sprintf("the handler of %q: %s", e.handler.topic, e.err)
+	return fmt.Sprintf("the handler of %s: %s", e.handler.topic, e.err)
 }
 
 func (e *handlerError) Unwrap() error { return e.err }

@@ -335,3 +335,19 @@ func TestAFailureHandlerBehindAPoisonQueueIsRefused(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestTheClaimOfAFailureHandlerSaysWhyItsMessageWasGivenUp(t *testing.T) {
+	t.Parallel()
+	s := newTill(t, sqlite(t), service.Config{Exchange: "events"})
+	o := service.Options{Lane: "json:/id", MaxAttempts: 3}
+	service.Handle(s.App, cancellations, func(context.Context, dyingPayment) error { return nil }, o)
+	o.OnFailure = dyingPayments.OnFailure(s.cancel)
+	service.Handle(s.App, dyingPayments, s.pay, o)
+	start(t, s.App)
+
+	s.send("again")
+	until(t, "both events have claims", func() bool { return count(t, s.pool, "processed_messages") == 2 })
+	if count(t, s.pool, "processed_messages WHERE CAST(sekali_type AS text) = 'payment.due, given up: no funds'") != 1 {
+		t.Error("no claim has the reason")
+	}
+}

@@ -19,7 +19,9 @@ import (
 //
 // The message is given up when the time of its retry schedule has passed since its first run, by default after 3 h 25 min.
 // [Options.MaxAttempts] changes that time. It then goes to its failure handler, see [Topic.OnFailure], or becomes a dead letter
-// that holds no lane. A run that is more than a minute late, as after an outage, gets another minute.
+// that holds no lane. But what it needs may still be in the queue. So a run that is more than a minute late, as after an
+// outage, gets another minute. And while the broker counts a backlog, the message waits for up to the same time again, and
+// for at least an hour.
 //
 // In a [HandleCall], the call's Config still decides whether the request may be repeated. So wrap calls.NotMade if the
 // handler has only asked for a status.

@@ -1,13 +1,18 @@
 package settle
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -77,6 +82,8 @@ func (d *Delivery) insteadOfLetter(letter decision) decision {
 		next := d.acknowledge(result.Outcome)
 		next.bypassesBreaker = letter.bypassesBreaker
 		return next
+	case result.Outcome == inbox.Later:
+		return d.awaitFailureHandler(letter, result.Err)
 	case inbox.ClassOf(result.Err) == driver.Cancelled:
 		return decision{action: requeue, reason: result.Err}
 	case concernsConsumer(result.Err) || d.interrupted(result.Err):
@@ -87,6 +94,26 @@ func (d *Delivery) insteadOfLetter(letter decision) decision {
 	}
 
 	return letter
+}
+
+// awaitFailureHandler stores a message whose failure handler has met only deadlocks, or another copy's claim.
+func (d *Delivery) awaitFailureHandler(letter decision, err error) decision {
+	next := decision{action: delay, wait: d.config.Policy.step(1), reason: err, bypassesBreaker: true}
+	if letter.pending.Waits() { // it goes on letting its lane pass
+		next.pending = letter.pending
+		next.pending.Due = time.Now().Add(next.wait)
+	}
+
+	return next
+}
+
+// hasWaitedForFailureHandler limits these waits. Each follows another attempt, which resets the count of waits.
+func (d *Delivery) hasWaitedForFailureHandler() bool {
+	const limit = 24 * time.Hour
+
+	since := cmp.Or(d.facts.FirstFailure, d.facts.Pending.Since, time.Now())
+
+	return time.Since(since) > d.config.Policy.RetryWindow()+limit
 }
 
 // concernsConsumer reports an error of the failure handler's run after which no message could run.
@@ -117,6 +144,10 @@ func (d *Delivery) handleFailure(ctx context.Context, reason error, handle Handl
 		}
 	}
 
+	kind := d.claim.Type
+	d.claim.Type = givenUpType(kind, reason)
+	defer func() { d.claim.Type = kind }()
+
 	out, err := d.repeatFailureHandler(ctx, func(ctx context.Context) (inbox.Outcome, error) {
 		switch {
 		case call != nil:
@@ -133,6 +164,8 @@ func (d *Delivery) handleFailure(ctx context.Context, reason error, handle Handl
 		d.failure.cause = reason
 		d.log().Warn("message was given up, and its failure handler has run", "attempts", d.facts.Attempts, "err", reason)
 		return Try{Outcome: out}
+	case class == driver.Transient && !d.hasWaitedForFailureHandler():
+		return Try{Outcome: inbox.Later, Err: err}
 	case class == driver.Cancelled:
 		return Try{Outcome: inbox.Failed, Err: err}
 	case (class == driver.Down || class == driver.Config) && !hadClaim(err):
@@ -140,6 +173,21 @@ func (d *Delivery) handleFailure(ctx context.Context, reason error, handle Handl
 	}
 
 	return blame(fmt.Errorf("%w; then its failure handler failed: %s", reason, err.Error()))
+}
+
+// givenUpLabel follows the type in the claim of a failure handler, so that "sekali explain" does not show a plain success.
+const givenUpLabel = "given up: "
+
+// givenUpType returns that type, with the beginning of the reason. It is short enough to be stored as it is.
+func givenUpType(kind string, reason error) string {
+	cause, _, _ := strings.Cut(errortext.Failure(secret.Mask(reason.Error())).OfHandler(), "\n")
+	label := strings.TrimPrefix(kind+", "+givenUpLabel+cause, ", ")
+	label = strings.ToValidUTF8(label[:min(len(label), driver.MaxKeyBytes)], "")
+	if !wire.PlainText(label) || !strings.Contains(label, givenUpLabel) {
+		return givenUpLabel + "see the log"
+	}
+
+	return label
 }
 
 // committedOr returns the outcome of txn.Call.Instead.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/times"
@@ -24,6 +25,10 @@ const (
 	// A run that is more than lateGrace behind its time gets another lateGrace. The service was stopped, or the lane was
 	// blocked, so what the message waits for may be the next message in the queue.
 	lateGrace = time.Minute
+	// For the same reason, a message outlasts its time while its queue has a backlog, and polls every backlogPoll at least. A
+	// queue may always have one, so that ends after backlogLimit, or after the time of the retry schedule if that is longer.
+	backlogPoll  = 10 * time.Second
+	backlogLimit = time.Hour
 )
 
 func isPending(out inbox.Outcome, err error) bool {
@@ -55,8 +60,15 @@ func (d *Delivery) decidePending(err error) decision {
 		firstRun = d.facts.FirstFailure
 	}
 	asked, _ := inbox.RetryDelay(err)
+	if d.inReplay() { // on some brokers, a replayed message has no lane whose commits would wake it
+		asked = min(asked, time.Second)
+	}
 
 	wait, over := d.config.Policy.nextPending(d.facts.Pending, asked, firstRun, now)
+	if over && d.awaitsBacklog(wait.Until, now) {
+		over = false
+		wait.Due = now.Add(max(min(asked, backlogPoll), shortestPending))
+	}
 	d.facts.Waits = 0
 	if !over {
 		return decision{action: delay, wait: wait.Due.Sub(now), pending: wait, reason: err, bypassesBreaker: true}
@@ -66,6 +78,39 @@ func (d *Delivery) decidePending(err error) decision {
 	d.tally.Fail(d.claim.Key, d.facts.Attempts == 0, inbox.Event{Outcome: inbox.Failed, Err: err}.Cause(), err)
 
 	return decision{action: deadLetter, pending: wait, reason: reason, bypassesBreaker: true}
+}
+
+// awaitsBacklog reports whether a message whose time is over must wait for its queue, which may have what it needs. The last
+// messages of a backlog are prefetched, and no longer counted, so the wait lasts a little longer than the backlog.
+func (d *Delivery) awaitsBacklog(until, now time.Time) bool {
+	window := d.config.Policy.RetryWindow()
+	if d.config.HasBacklog == nil || now.Sub(until) > max(window, backlogLimit) {
+		return false
+	}
+
+	return now.Sub(d.backlog.lastSeen(d.ctx, d.config.HasBacklog)) < min(window, lateGrace)
+}
+
+// backlogWatch lets the pending messages of a consumer share their questions to the broker.
+type backlogWatch struct {
+	mu      sync.Mutex
+	askedAt time.Time
+	seenAt  time.Time
+}
+
+// lastSeen returns when the queue was last seen with a backlog, or zero.
+func (w *backlogWatch) lastSeen(ctx context.Context, hasBacklog func(context.Context) bool) time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	if time.Since(w.askedAt) >= time.Second {
+		if hasBacklog(ctx) {
+			w.seenAt = time.Now()
+		}
+		w.askedAt = time.Now()
+	}
+
+	return w.seenAt
 }
 
 // factsFor returns the facts with which the message is stored. After a failure, a message that was pending keeps its place

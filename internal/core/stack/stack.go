@@ -30,6 +30,8 @@ type Options struct {
 	Delayer Delayer
 	// KeepsLanes reports whether the later messages of a lane wait behind a retry. Defaults to nil: they do not.
 	KeepsLanes func() bool
+	// HasBacklog is settle.Config.HasBacklog.
+	HasBacklog func(ctx context.Context) bool
 	// Recovery belongs to the Outbox. It is nil without one.
 	Recovery *recovery.Link
 	// Crashes counts the crashes of each message. Defaults to nil: they are not counted.
@@ -92,7 +94,7 @@ func New(b *inbox.Inbox, letters broker.Publisher, c Options) (*Stack, error) {
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: hasDefaultDelays},
 		PublishTimeout: c.PublishTimeout, Recovery: c.Recovery, Logger: c.Logger,
 		Crashes: c.Crashes, Dispatcher: c.Dispatcher, Processor: c.Processor, Fingerprint: c.FingerprintSetting,
-		Wrapped: c.Outside != nil, AfterDuplicate: c.AfterDuplicate,
+		Wrapped: c.Outside != nil, AfterDuplicate: c.AfterDuplicate, HasBacklog: c.HasBacklog,
 	})
 
 	return &Stack{config: c, inbox: b, letters: letters, settler: settler}, nil

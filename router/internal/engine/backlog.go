@@ -101,3 +101,27 @@ func (e *Engine) sampleQueues(
 
 	return last
 }
+
+// hasBacklog reports whether many messages wait in the broker's queue of a consumer, or any while no instance reads it. So does a
+// broker that does not answer. A transport that cannot count has no backlog.
+func (e *Engine) hasBacklog(ctx context.Context, c *consumer) bool {
+	const many = 100 // under steady traffic, a few are always on their way
+
+	transport := e.Broker
+	if table := tablequeue.Of(e.Broker); table != nil { // its count includes the pending messages themselves
+		transport = table.Broker
+	}
+	counter, counts := broker.As[broker.Counter](transport)
+	if !counts || c.Config.Selector != "" { // with a selector, the depth includes the messages of other readers
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, history.Every)
+	defer cancel()
+	n, err := counter.Count(ctx, c.queue)
+	if err != nil {
+		return !errors.Is(err, errors.ErrUnsupported)
+	}
+
+	return n.Waiting > many || n.Waiting > 0 && n.Consumers == 0
+}

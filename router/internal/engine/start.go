@@ -125,6 +125,7 @@ func (e *Engine) prepare(ctx context.Context, c *consumer) error {
 func (e *Engine) register(ctx context.Context, c *consumer) (*stack.Stack, error) {
 	o := e.stackOptions(c)
 	e.addDelayer(&o, c.queue)
+	o.HasBacklog = func(ctx context.Context) bool { return e.hasBacklog(ctx, c) }
 	s, err := stack.New(c.inbox, port.SelectedQueues(e.Broker, c.queue, c.Config.Selector), o)
 	if err != nil {
 		return nil, err

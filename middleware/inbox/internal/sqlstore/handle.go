@@ -179,6 +179,9 @@ func (h *handle) sent(v join.Verdict, err error) error {
 	}
 	earlier := h.failed
 	h.noteError(err)
+	if earlier != nil && v.Undoes { // the earlier error was being dealt with, so it must not give the run its class
+		return fmt.Errorf("%w (in the rollback after: %s)", err, earlier.Error())
+	}
 	if earlier != nil {
 		return fmt.Errorf("%w (and then: %w)", earlier, err)
 	}
