@@ -16,8 +16,9 @@ func ExamplePermanent() {
 
 	errNoItem := errors.New("no such item")
 	errClosed := errors.New("the warehouse is closed")
+	errNoOrder := errors.New("the order is not placed")
 	errCancelled := errors.New("the order was cancelled")
-	failures := map[string]error{"o-2": errNoItem, "o-3": errClosed, "o-4": errCancelled}
+	failures := map[string]error{"o-2": errNoItem, "o-3": errClosed, "o-4": errCancelled, "o-5": errNoOrder}
 	reserve := func(ctx context.Context, o Order) error {
 		return errors.Join(Stock{app.DB()}.Add(ctx, o.Item, -1), failures[o.ID])
 	}
@@ -29,13 +30,15 @@ func ExamplePermanent() {
 			return service.Permanent(err) // a dead letter at once
 		case errors.Is(err, errClosed):
 			return service.RetryAfter(err, time.Hour) // the warehouse opens later
+		case errors.Is(err, errNoOrder):
+			return service.NotYet(err, time.Minute) // no failure: the message is early
 		case errors.Is(err, errCancelled):
 			return service.Skip // rolled back, and acknowledged
 		}
 		return err
 	}, service.Options{})
 
-	for _, id := range []string{"o-1", "o-2", "o-3", "o-4"} {
+	for _, id := range []string{"o-1", "o-2", "o-3", "o-4", "o-5"} {
 		fmt.Println(id, shop.deliver("orders.stock", id, `{"id":"`+id+`","item":"lamp"}`))
 	}
 	fmt.Println(shop.query("SELECT n FROM stock"), "of 3 left")
@@ -44,6 +47,7 @@ func ExamplePermanent() {
 	// o-2 dead letter
 	// o-3 retried later
 	// o-4 unclaimed
+	// o-5 later
 	// 2 of 3 left
 }
 

@@ -180,10 +180,10 @@ const givenUpLabel = "given up: "
 
 // givenUpType returns that type, with the beginning of the reason. It is short enough to be stored as it is.
 func givenUpType(kind string, reason error) string {
-	cause, _, _ := strings.Cut(errortext.Failure(secret.Mask(reason.Error())).OfHandler(), "\n")
+	cause := errortext.Failure(secret.Mask(reason.Error())).Headline()
 	label := strings.TrimPrefix(kind+", "+givenUpLabel+cause, ", ")
 	label = strings.ToValidUTF8(label[:min(len(label), driver.MaxKeyBytes)], "")
-	if !wire.PlainText(label) || !strings.Contains(label, givenUpLabel) {
+	if !wire.PlainText(label) || len(label) < len(kind)+len(givenUpLabel) {
 		return givenUpLabel + "see the log"
 	}
 

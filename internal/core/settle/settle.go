@@ -68,6 +68,7 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, in *inbound.Del
 		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
+	s.label(&d.claim, in, m)
 	if d.facts.Attempts+d.facts.Waits > 0 || d.facts.Pending.Waits() {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)

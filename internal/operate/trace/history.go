@@ -332,8 +332,7 @@ func retryText(r waiting.Retry) string {
 	case r.State == waiting.Recovering:
 		return "waits for the end of a recovery"
 	case r.State == waiting.Pending:
-		firstLine, _, _ := strings.Cut(errortext.Failure(r.Error).WithoutClaim(), "\n")
-		return fmt.Sprintf("is pending: %.100s", firstLine)
+		return fmt.Sprintf("is pending: %.100s", errortext.Failure(r.Error).Headline())
 	case r.Error != "":
 		firstLine, _, _ := strings.Cut(r.Error, "\n")
 		return fmt.Sprintf("waits for a retry: %.100s", firstLine)

@@ -68,6 +68,12 @@ var gaveUp = regexp.MustCompile(`^gave up after [^:]+: `)
 // OfHandler returns the failure as the handler has returned it: WithoutClaim, and without "gave up after".
 func (f Failure) OfHandler() string { return gaveUp.ReplaceAllString(f.WithoutClaim(), "") }
 
+// Headline returns the first line of OfHandler.
+func (f Failure) Headline() string {
+	line, _, _ := strings.Cut(f.OfHandler(), "\n")
+	return line
+}
+
 // Immediate reports whether the failure is a handler's error as its run has returned it. A consumer that has used up
 // its retries puts "gave up after" before that.
 func (f Failure) Immediate() bool {
