@@ -71,6 +71,7 @@
 //	an error or a panic   rolled back, and retried with backoff; a dead letter after the last attempt
 //	Permanent(err)        rolled back, and a dead letter at once
 //	RetryAfter(err, d)    rolled back, and retried after d
+//	NotYet(err, d)        rolled back, and pending for d: no attempt, and its lane goes on
 //	Skip                  rolled back, and acknowledged
 //
 // A batch handler gets the messages that arrived while the previous batch ran, and can also get a single one, as after a

@@ -351,3 +351,29 @@ func TestTheClaimOfAFailureHandlerSaysWhyItsMessageWasGivenUp(t *testing.T) {
 		t.Error("no claim has the reason")
 	}
 }
+
+func TestANumberedMessageCanBePendingAndItsFailureHandlerAdvancesItsGroup(t *testing.T) {
+	t.Parallel()
+	s := newTill(t, sqlite(t), service.Config{})
+	numbered := dyingPayments
+	numbered.Group = func(dyingPayment) string { return "one" }
+
+	var runs atomic.Int32
+	pay := func(ctx context.Context, p dyingPayment) error {
+		if attempt := inbox.Attempt(ctx); p.How == "pending" && (runs.Add(1) > 100 || attempt != 1) {
+			t.Errorf("run %d is attempt %d", runs.Load(), attempt)
+		}
+		return s.pay(ctx, p)
+	}
+	o := service.Options{MaxAttempts: 300, Order: new(service.OrderConfig), OnFailure: numbered.OnFailure(s.cancel)}
+	service.Handle(s.App, numbered, pay, o)
+	s.handleCancellations()
+	start(t, s.App)
+
+	testkit.Must(t, s.InTx(t.Context(), func(ctx context.Context) error {
+		return errors.Join(numbered.Publish(ctx, s.App, dyingPayment{"1", "pending"}), numbered.Publish(ctx, s.App, dyingPayment{"2", "well"}))
+	}))
+	until(t, "the second is paid", func() bool { return s.notes("paid 2") == 1 })
+	s.wantNotes(1, "cancelled 1")
+	s.wantNotes(0, "paid 1")
+}

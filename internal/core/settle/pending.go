@@ -31,8 +31,8 @@ const (
 	backlogLimit = time.Hour
 )
 
-func isPending(out inbox.Outcome, err error) bool {
-	return out == inbox.Later && inbox.ClassOf(err) == driver.Plain && errors.Is(err, txn.ErrNotYet)
+func isPending(err error) bool {
+	return inbox.ClassOf(err) == driver.Plain && errors.Is(err, txn.ErrNotYet)
 }
 
 // nextPending returns the wait after a run that has asked for a delay, or reports that the time is over. firstRun is the

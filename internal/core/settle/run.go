@@ -130,7 +130,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if !final && d.interrupted(err) {
 		return decision{action: pause}
 	}
-	if isPending(out, err) {
+	if isPending(err) {
 		return d.decidePending(err)
 	}
 	if err != nil && d.retries == nil {
