@@ -45,7 +45,7 @@ func conflict(c Claim, r Record) error {
 	case result == identity.OtherType:
 		return fmt.Errorf("%w: %w; give each event its own id, or join the type to the key; "+
 			"if the header type, name or __TypeId__ differs between copies, set Fingerprint (not in a CQRS processor)",
-			ErrConflict, identity.TypeConflict{Stored: r.Content})
+			ErrConflict, identity.TypeConflictError{Stored: r.Content})
 	case result == identity.OtherTopic:
 		return fmt.Errorf("%w: an event of another topic has the same id; give each topic its own ids, "+
 			"such as \"paid-7\" and \"ship-7\", or its own queue", ErrConflict)

@@ -29,7 +29,7 @@ func (a *App) fingerprintSetting(q *queue) settle.FingerprintSetting {
 // explainTypes is for a key that identifies an order, although the order has several events. It names the types of the two
 // messages, and the rule that gives each its own key.
 func (q *queue) explainTypes(conflict error, m inbox.Message) string {
-	types, differ := errors.AsType[identity.TypeConflict](conflict)
+	types, differ := errors.AsType[identity.TypeConflictError](conflict)
 	if !differ {
 		return q.explainHiddenTypes(m)
 	}

@@ -91,8 +91,8 @@ func (q *queue) checkSameKey(lead *handler, m inbox.Message) error {
 
 	own, ownErr := inbox.ReadKey(lead.key, m)
 	other, otherErr := inbox.ReadKey(handlers[taker].key, m)
-	if ownErr != nil || otherErr != nil || own.Key == other.Key { // the claim or the run reports such an error
-		return nil
+	if ownErr != nil || otherErr != nil || own.Key == other.Key {
+		return nil //nolint:nilerr // the claim or the run reports such an error
 	}
 
 	return unfit(fmt.Errorf("the handlers of %q and %q share the event's claim, but give it the keys %.200q and %.200q: "+

@@ -95,9 +95,9 @@ func TestPendingMessagesLetTheirLanePassAndRunAfterEachCommit(t *testing.T) {
 			s := newSteps(t, open(t), patient)
 			start(t, s.App)
 
-			random := rand.New(rand.NewPCG(7, uint64(len(name)))) //nolint:gosec // seeded on purpose
+			random := rand.New(rand.NewPCG(7, uint64(len(name))))
 			want := make(map[string][]string)
-			for _, lane := range strings.Split("abcdef", "") {
+			for lane := range strings.SplitSeq("abcdef", "") {
 				arrivals := strings.Fields(strings.ReplaceAll("x1 x2<x1 x3<x2 x4<x1 x5<x3 x6 x7<x1", "x", lane))
 				arrivals = append(arrivals, arrivals[random.IntN(len(arrivals))])
 				random.Shuffle(len(arrivals), func(i, j int) { arrivals[i], arrivals[j] = arrivals[j], arrivals[i] })

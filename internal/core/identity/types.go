@@ -127,18 +127,18 @@ func HasOtherType(content []byte, m Headers) bool {
 // ErrOtherType is the cause of a conflict between two types.
 var ErrOtherType = errors.New(errortext.OtherType)
 
-// TypeConflict is ErrOtherType with what the stored claim says about the first message.
-type TypeConflict struct {
+// TypeConflictError is ErrOtherType with what the stored claim says about the first message.
+type TypeConflictError struct {
 	// Stored is the claim's content print.
 	Stored []byte
 }
 
-func (TypeConflict) Error() string { return ErrOtherType.Error() }
-func (TypeConflict) Unwrap() error { return ErrOtherType }
+func (TypeConflictError) Error() string { return ErrOtherType.Error() }
+func (TypeConflictError) Unwrap() error { return ErrOtherType }
 
 // Difference returns a header in which a message differs from the first one, and its two values. The claim has only a hash of
 // the first value, so that value is "" unless it is among the candidates. header is "" if none differs.
-func (c TypeConflict) Difference(m Headers, candidates []string) (header, first, own string) {
+func (c TypeConflictError) Difference(m Headers, candidates []string) (header, first, own string) {
 	stored := parse(c.Stored).types
 	for _, h := range slices.Concat(routeHeaders[:], typeHeaders[:]) {
 		chunk := place(stored, h.place)

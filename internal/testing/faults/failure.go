@@ -40,7 +40,7 @@ func (t *turn) MayGiveUp(cause error) (may bool) {
 func (a *App) runAsLastAttempt(b *bench, j job) (*result, error) {
 	isPaused := a.first.service.Ready() != nil // as for a missing table, which costs no attempt
 	if isPaused || !slices.ContainsFunc(a.consumerOf(j).Handlers, isFailureHandler) {
-		return nil, nil //nolint:nilnil // see above
+		return nil, nil //nolint:nilnil,nilerr // see above
 	}
 
 	j.lastAttempt = true

@@ -115,10 +115,11 @@ func (m *market) drawOrder(i int) marketOrder {
 	r := seeded(m.seed, o.name)
 
 	payment := accepted
+	isDrawn := func() bool { return i > 2 && r.chance(0.05) }
 	switch {
-	case i == 0, i > 2 && r.chance(0.05):
+	case i == 0 || isDrawn():
 		payment = missing
-	case i == 1, i > 2 && r.chance(0.05):
+	case i == 1 || isDrawn():
 		payment = declined
 	case i == 2 && m.plan.breaksCards:
 		payment = broken

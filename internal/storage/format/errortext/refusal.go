@@ -1,18 +1,15 @@
 package errortext
 
-import (
-	"fmt"
-	"regexp"
-	"strings"
-)
+import "regexp"
 
 // Refusal is the stored reason for which a relay has set a message aside.
 type Refusal string
 
-// WithoutMessage returns the reason without the publisher's words about the message and its topic.
-func (r Refusal) WithoutMessage(uuid, topic string) string {
-	return strings.TrimPrefix(string(r), fmt.Sprintf("publish message %q to %q: ", uuid, topic))
-}
+var publishing = regexp.MustCompile(`^publish message "(?:[^"\\]|\\.)*" to "(?:[^"\\]|\\.)*": `)
+
+// WithoutMessage returns the reason without the publisher's words about a message and its topic. A row that waits for a queue
+// can have the broker's answer to an older message.
+func (r Refusal) WithoutMessage() string { return publishing.ReplaceAllString(string(r), "") }
 
 var route = regexp.MustCompile(`^exchange "(?:[^"\\]|\\.)*", routing key "(?:[^"\\]|\\.)*": `)
 

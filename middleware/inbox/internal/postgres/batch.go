@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -52,9 +53,9 @@ func ClaimAll(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 		panic(err) // they are strings
 	}
 
-	selected := b.Text(cs[0].Consumer) + ", c.key"
-	sources := "jsonb_array_elements_text(" + b.Text(string(text)) + "::jsonb)"
-	names := "key"
+	selected := []string{b.Text(cs[0].Consumer), "c.key"}
+	sources := []string{"jsonb_array_elements_text(" + b.Text(string(text)) + "::jsonb)"}
+	names := []string{"key"}
 	for column, list := range lists {
 		digits := "'" + string(list[1:]) + "'"
 		if len(b.Args) > 0 { // with parameters, the text must stay the same for the statement cache
@@ -62,12 +63,12 @@ func ClaimAll(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 		}
 
 		name := "value" + strconv.Itoa(column)
-		selected += ", decode(c." + name + ", 'hex')"
-		sources += ", unnest(string_to_array(" + digits + ", ',', ''))"
-		names += ", " + name
+		selected = append(selected, "decode(c."+name+", 'hex')")
+		sources = append(sources, "unnest(string_to_array("+digits+", ',', ''))")
+		names = append(names, name)
 	}
 
-	return "INSERT INTO " + t.Claims + " (consumer_name, message_key" + t.OptionalColumns() + ") SELECT " + selected +
-		" FROM ROWS FROM (" + sources + ") c (" + names + ")" +
+	return "INSERT INTO " + t.Claims + " (consumer_name, message_key" + t.OptionalColumns() + ") SELECT " + strings.Join(selected, ", ") +
+		" FROM ROWS FROM (" + strings.Join(sources, ", ") + ") c (" + strings.Join(names, ", ") + ")" +
 		" ON CONFLICT (consumer_name, message_key) DO NOTHING RETURNING message_key, " + Micros("processed_at")
 }
