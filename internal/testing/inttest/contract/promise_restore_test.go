@@ -50,7 +50,7 @@ func (b restoredBank) sell(all ...job) {
 	testkit.Must(b.t, err)
 
 	in := b.till.running()[0]
-	in.body(http.Post(in.url+"/forward", "application/json", bytes.NewReader(body))) //nolint:bodyclose // body closes it
+	in.body(http.Post(in.url+"/forward", "application/json", bytes.NewReader(body)))
 }
 
 // awaitEvents waits until the wanted jobs have taken effect in both services.

@@ -84,7 +84,7 @@ func onEachStore(t *testing.T, test func(t *testing.T, box *inbox.Inbox)) {
 
 func TestEachClaimKeepsAnyLaneAndType(t *testing.T) {
 	texts := []string{
-		"", "1234", "1234 ", "Ada", "ada", `o'neil \ "x", ?$1`, "日本", "\x00\xff", strings.Repeat("x", 200), strings.Repeat("x", 1<<16),
+		"", "1234", "1234 ", "Ada", "ada", `o'neil \ "x", ?$1`, "größe", "\x00\xff", strings.Repeat("x", 200), strings.Repeat("x", 1<<16),
 	}
 	onEachStore(t, func(t *testing.T, box *inbox.Inbox) {
 		random := rand.New(rand.NewPCG(1, 2))
@@ -143,7 +143,7 @@ func TestALaneCostsNoRoundTrip(t *testing.T) {
 			claimOneByOne(t, s.box, claimInLane(lane, kind))
 			between := proxy.RoundTrips()
 			claimAtOnce(t, s.box, claimInLane(lane, kind), claimInLane(lane, kind))
-			return int64(between - before), int64(proxy.RoundTrips() - between)
+			return between - before, proxy.RoundTrips() - between
 		}
 
 		trips("", "") // the first batch prepares its statement

@@ -134,7 +134,7 @@ func continueAside(t *testing.T, r recording, base *shop.Shop) {
 	stop := s.Run()
 
 	s.AwaitRows(0, "SELECT id FROM sekali_outbox_aside") // without an operator
-	s.SendTicket("first", format8.Unread) // a copy
+	s.SendTicket("first", format8.Unread)                // a copy
 	s.RedriveAll()
 	s.AwaitRows(1, "SELECT id FROM applied WHERE id = 'unreadable'")
 	s.AwaitRows(0, "SELECT id FROM sekali_outbox UNION ALL SELECT id FROM sekali_outbox_aside")
