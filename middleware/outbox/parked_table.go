@@ -90,6 +90,10 @@ func (t *table) explain(ctx context.Context, topic string, note parkNote) error 
 func (t *table) parkedTopics(ctx context.Context) (parked, toAdopt []string, err error) {
 	const limit = 1000
 
+	if t.db.Confirms(ctx, "NOT EXISTS (SELECT 1 FROM "+t.db.Schema+asideTable.Name+")") { // one round trip for an idle relay
+		return nil, nil, nil
+	}
+
 	err = t.db.Read(ctx, func(q *sqldb.Tx) {
 		q.PreferIndexes()
 		parked = nil
