@@ -96,8 +96,9 @@ func (w world) existing(t *testing.T) {
 		return "'e', 'careful', 'u', '" + url.Values{order.GroupHeader: {group}, order.NumberHeader: {"1"}}.Encode() + "', ''"
 	}
 	const columns, never = "event_id, topic, uuid, metadata, payload", "'2999-01-01'"
+	const past = "'20200101'" // a date for the servers, and a small number for SQLite
 	testkit.Exec(t, p.db, "INSERT INTO sekali_outbox_aside ("+columns+", created_at, refused_at, reason) VALUES ("+
-		row("aside")+", "+never+", "+never+", '')")
+		row("aside")+", "+past+", "+past+", '')")
 	testkit.Exec(t, p.db, "INSERT INTO sekali_outbox_later ("+columns+", send_at, name) VALUES ("+row("delayed")+", "+never+", '')")
 
 	kept := p.publish(t, "careful", "kept", 1, 2)

@@ -68,7 +68,11 @@ func TestUnknownEventBecomesADeadLetter(t *testing.T) {
 	both(t, func(w *world, group bool) {
 		stop := w.release(eventsOf(w, group, false, taken))
 		w.send("event-1", Forgotten{"lamp"})
-		w.came(inbox.Failed, inbox.Failed, inbox.Failed)
+		runs := []inbox.Outcome{inbox.Failed, inbox.Failed, inbox.Failed}
+		if group { // its types are declared, so the first run shows that no other can succeed
+			runs = runs[:1]
+		}
+		w.came(runs...)
 		letter := w.letter()
 		stop()
 		if r := letter.Error; !strings.Contains(r, "Forgotten") {
