@@ -124,14 +124,24 @@ func paymentBeforeOrder(b *sweptBank) {
 	placed := b.job("a", 50)
 	payment := b.after(placed, b.job("a", -30))
 	b.want = append(b.want, placed, payment)
-	b.offer(payment)
-	b.until("the payment is stored", func() bool { return b.count("sekali_queued")+b.count(unretried) > 0 })
-	if b.saboteur.fault.lasts && b.count(unretried) > 0 {
-		b.until("the fault is over", b.saboteur.disarm)
-		b.redriveLetter(b.letterOf(payment, 1))
+
+	// The payment is stored after each of its runs. A fault that lasts can make it a dead letter at any of them.
+	isLetter := func() bool { return b.saboteur.fault.lasts && b.count(unretried+" AND state = 'waiting'") > 0 }
+	await := func(what string, reached func() bool) {
+		b.until(what, func() bool { return reached() || isLetter() })
+		if isLetter() {
+			b.until("the fault is over", b.saboteur.disarm)
+			b.redriveLetter(b.letterOf(payment, 1))
+		}
 	}
 
+	b.offer(payment)
+	await("the payment is stored", func() bool { return b.count("sekali_queued") > 0 })
 	b.offer(placed)
+	await("both have taken effect", func() bool {
+		b.resolveLateCopies()
+		return b.open(jobs.Name, b.want) == 0
+	})
 }
 
 // paymentThatNeverSettles has a message that is pending once, and whose failure handler then commits with an event.
