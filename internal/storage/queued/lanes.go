@@ -30,7 +30,7 @@ func (u Queue) behind(lane string) string { return u.inLane("1", lane) }
 // hasBehind is the condition that rows wait in a lane. lane is a column of an outer query.
 func (u Queue) hasBehind(lane string) string { return u.hasRow("1", lane) }
 
-// hasRow is the condition that one side of a lane has a row. behind can continue with further conditions.
+// hasRow is the condition that a lane has a row with this value in the column behind. Further conditions can follow the value.
 func (u Queue) hasRow(behind, lane string) string {
 	from := u.rows(byLane) + " AND behind = " + behind + " AND lane = " + lane
 	if u.db.Dialect == sqldb.Postgres {

@@ -145,7 +145,7 @@ func (u Queue) PutPending(ctx context.Context, wait time.Duration, row Row) erro
 	return u.write(ctx, []Row{row}, func(q *sqldb.Tx) { u.putPending(q, row, wait) })
 }
 
-// PendingRedrives returns the IDs of the dead letters whose redrives are pending in the queues of one name. db may be that of
+// PendingRedrives returns the IDs of the dead letters whose redrives are pending in the queues of one name. db may belong to
 // another component, and may lack the table.
 func PendingRedrives(ctx context.Context, db *sqldb.DB, queue string) (letters []int64, err error) {
 	beside, err := db.Beside(ctx, Table)

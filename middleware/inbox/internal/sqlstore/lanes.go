@@ -102,7 +102,7 @@ func (a *Admin) EraseLanes(ctx context.Context, lane string, keys []string) (era
 }
 
 // inOtherLanes returns the claims of the keys that have a lane, but not this one. A key's claim can also be a spare, or
-// that of a redrive as a new message.
+// the claim of a letter that was redriven as a new message.
 func (a *Admin) inOtherLanes(ctx context.Context, lane string, keys []string) (claims []driver.Claim, err error) {
 	consumers, err := a.ClaimOwners(ctx)
 	if err != nil || len(consumers) == 0 {
