@@ -108,7 +108,7 @@ func TestErasedLanesLeaveTheirClaims(t *testing.T) {
 		own, redriven, spare, other := claimInLane("7", "a"), claimInLane("7", "b"), claimInLane("7", "c"), claimInLane("7", "d")
 		redriven.Key = wire.RedrivePrefix(own.Key) + "20270110-1"
 		spare.Key = keyalias.Spare(own).Key
-		other.Key = own.Key + "0"
+		other.Key = own.Key + "x" // only begins alike; a digit could give a later key of newClaim
 		claimOneByOne(t, box, own, redriven, spare, other)
 
 		const large = 520 // more than one transaction takes
