@@ -24,7 +24,7 @@ func (l *Letters) accounts(ctx context.Context, c inbox.Consumer, visit func(let
 
 	// Another queue's letter can have the same event_id, and another service's consumer the same name.
 	all := []registered{{Consumer: c}}
-	_, bare := wire.SplitQueueName(c.Queue)
+	bare := wire.ParseQueueID(c.Queue).Name
 	owns := func(one *Letter) bool {
 		if one.Message.poisoningAt(one.Queue).excludes(c) {
 			return false

@@ -72,7 +72,7 @@ func markLeftQueues(ctx context.Context, statuses []Status, all []registered) {
 			continue
 		}
 
-		host, _ := wire.SplitQueueName(s.Queue)
+		host := wire.ParseQueueID(s.Queue).Host
 		if s.Top != nil {
 			host = s.Top.virtualHost
 		}
@@ -123,13 +123,13 @@ func (j *Judgement) leaveBehind(l *Letter, c *registered, why string) {
 
 // queueFor returns the consumer's queue as Edit.Queue must name it for a letter.
 func (c *registered) queueFor(l *Letter) string {
-	host, queue := wire.SplitQueueName(c.Queue)
+	queue := wire.ParseQueueID(c.Queue)
 	switch l.VirtualHost {
-	case host:
-		return queue
+	case queue.Host:
+		return queue.Name
 	case "":
 		return c.Queue
 	}
 
-	return wire.HostedQueueName(host, queue)
+	return queue.Hosted()
 }

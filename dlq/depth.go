@@ -84,8 +84,9 @@ func (v survey) ask(ctx context.Context, s *Status, t driver.Topology) error {
 
 func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err error) {
 	host, sources := v.broker.VirtualHost(), v.sources[s.Queue]
-	queue, here := strings.CutPrefix(s.Queue, wire.QueueName(host, ""))
-	if !here || wire.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
+	id := wire.ParseQueueID(s.Queue)
+	queue := id.Name
+	if id.Host != host || queue == "" && (s.Consumer != "" || len(sources) == 0) {
 		return nil
 	}
 

@@ -48,14 +48,14 @@ func (t editTarget) of(l *Letter) (host, queue string, err error) {
 		return l.VirtualHost, t.queue, nil
 	}
 
-	host, queue = wire.SplitQueueName(t.queue)
-	if queue == t.queue {
-		return l.VirtualHost, queue, t.checkSameHost(l)
+	id := wire.ParseQueueID(t.queue)
+	if id.Name == t.queue {
+		return l.VirtualHost, id.Name, t.checkSameHost(l)
 	}
 
-	switch inVirtualHost, known := t.inVirtualHost[wire.QueueName(host, queue)]; {
-	case host == l.VirtualHost, l.amqp && inVirtualHost:
-		return host, queue, nil
+	switch inVirtualHost, known := t.inVirtualHost[id.String()]; {
+	case id.Host == l.VirtualHost, l.amqp && inVirtualHost:
+		return id.Host, id.Name, nil
 	case known:
 		return "", "", errOtherBroker(t.queue)
 	}
@@ -79,14 +79,14 @@ func (t editTarget) isOfSameConsumer(moved *Letter) bool {
 // checkSameHost refuses a bare name that the letter's consumer reads somewhere else.
 func (t editTarget) checkSameHost(l *Letter) error {
 	for _, c := range t.consumers {
-		host, queue := wire.SplitQueueName(c.Queue)
+		queue := wire.ParseQueueID(c.Queue)
 		switch {
-		case l.VirtualHost == "", queue != t.queue, c.Name != l.Consumer && !slices.Contains(c.FormerNames, l.Consumer):
+		case l.VirtualHost == "", queue.Name != t.queue, c.Name != l.Consumer && !slices.Contains(c.FormerNames, l.Consumer):
 		case !l.amqp || !t.inVirtualHost[c.Queue]:
 			return errOtherBroker(c.Queue)
 		default:
 			return fmt.Errorf("it is of virtual host %q, and consumer %q reads %q in %q: to move it there, name the queue as %q",
-				l.VirtualHost, c.Name, queue, host, wire.HostedQueueName(host, queue))
+				l.VirtualHost, c.Name, queue.Name, queue.Host, queue.Hosted())
 		}
 	}
 

@@ -21,7 +21,7 @@ func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Lette
 		if c, err := consumerOf(all, s.Consumer, s.queueAmong(all), poisoning{}, s.amqp); err == nil && s.Key != "" {
 			h := holder{c.name, c.Name}
 			keys[h] = append(keys[h], s.Key)
-			_, queue := wire.SplitQueueName(c.Queue)
+			queue := wire.ParseQueueID(c.Queue).Name
 			byQueue[queue] = append(byQueue[queue], s.ID)
 		}
 	}

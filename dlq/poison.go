@@ -179,10 +179,10 @@ func (l *Letters) checkHandlers(ctx context.Context, f Filter, to editTarget) er
 
 // isReadOnlyByOthers reports whether the target has consumers, and none of them is known to belong to these handlers.
 func (t editTarget) isReadOnlyByOthers(owners []poisoning) bool {
-	_, target := wire.SplitQueueName(t.queue)
+	target := wire.ParseQueueID(t.queue).Name
 	hasReader := false
 	for _, c := range t.consumers {
-		if _, queue := wire.SplitQueueName(c.Queue); queue != target {
+		if queue := wire.ParseQueueID(c.Queue).Name; queue != target {
 			continue
 		}
 		if slices.ContainsFunc(owners, func(p poisoning) bool { return p.isOf(c.Consumer) }) {

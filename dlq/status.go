@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -238,7 +237,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 		s, t := &all[i], topologies[c.name][c.Name]
 		*s = Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
 		nameless := t.Broker == port.Unnamed || traits.Recorded(t).VirtualHosts
-		if nameless || strings.HasPrefix(c.Queue, wire.QueueName(t.Broker, "")) { // or it has moved since
+		if nameless || wire.ParseQueueID(c.Queue).Host == t.Broker { // or it has moved since
 			s.BrokerName = t.Broker
 			s.Traits = t.Traits
 		}

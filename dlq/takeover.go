@@ -43,7 +43,7 @@ func (l *Letters) follow(ctx context.Context, c inbox.Consumer, former string) e
 // mayFollow returns the letters of which follows can be true. It leaves out the letters of a topic's other handlers, which
 // may stay for good.
 func (q *tx) mayFollow(c inbox.Consumer, former string) []int64 {
-	_, queue := wire.SplitQueueName(former)
+	queue := wire.ParseQueueID(former).Name
 
 	conditions := []string{"consumer_name IN ?"}
 	args := []any{queue, wire.Application, names(c)}
@@ -68,7 +68,7 @@ func (l *Letter) follows(c inbox.Consumer, former string) bool {
 		return p.isOf(c)
 	}
 
-	host, _ := wire.SplitQueueName(former)
+	host := wire.ParseQueueID(former).Host
 	sameHost := l.VirtualHost == host || l.VirtualHost == "" // a collector on a stock subscriber stores no host
 	hadQueueAlone := former != c.StoredTopic                 // others may read a topic, too
 
@@ -138,7 +138,7 @@ func (q *tx) followHandler(d *death, c *registered, p poisoning) []field {
 // consumer that has made it.
 func (d *death) followTakeover(all []registered, name string, p poisoning) {
 	heir := slices.IndexFunc(all, func(c registered) bool {
-		_, bare := wire.SplitQueueName(c.TakenOver)
+		bare := wire.ParseQueueID(c.TakenOver).Name
 		hadQueue := c.TakenOver == d.registeredQueue() || d.VirtualHost == "" && bare == d.Queue
 		tookOver := c.TakenOver != "" && hadQueue && slices.Contains(names(c.Consumer), name)
 
@@ -167,7 +167,7 @@ func (c *registered) hasHandler(p poisoning) bool {
 // reads reports whether a topic may be one of the consumer's. Services that share a poison queue can have handlers of the same
 // name. It needs readTopics.
 func (c *registered) reads(topic string) bool {
-	_, former := wire.SplitQueueName(cmp.Or(c.StoredTopic, c.TakenOver))
+	former := wire.ParseQueueID(cmp.Or(c.StoredTopic, c.TakenOver)).Name
 	isUnknown := former == "" && len(c.topics) == 0
 
 	return isUnknown || topic == former || slices.Contains(c.topics, topic)

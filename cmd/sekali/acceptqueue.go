@@ -73,11 +73,11 @@ changes claims, and moves no messages on the broker.`,
 		switch {
 		case before.Queue == queue && queue != args[1] && !strings.HasPrefix(args[1], "/"):
 			return failf(`%s has this queue already, in its own virtual host: nothing to do. To move it to the virtual host "/", `+
-				"write the queue as %s", before.Name, wire.HostedQueueName("/", args[1]))
+				"write the queue as %s", before.Name, wire.QueueOn("/", args[1]).Hosted())
 		case before.Queue == queue:
 			return failf("%s has this queue already: nothing to do", before.Name)
 		case leavesBroker:
-			own, _ := wire.SplitQueueName(before.Queue)
+			own := wire.ParseQueueID(before.Queue).Host
 			a.warnTyped(advice.Textf(`%q names no broker, so it means a queue of RabbitMQ's virtual host "/". To stay on %s, `+
 				"write it as %s", queue, own, wire.QueueName(own, queue)))
 		}
@@ -147,14 +147,14 @@ func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next
 		return nil, move, o.source.Explain(err)
 	}
 
-	host, queue := wire.SplitQueueName(c.Queue)
+	id := wire.ParseQueueID(c.Queue)
 	inHost := b.traits().VirtualHosts && c.Queue != "" && traits.Recorded(topologies[c.Name]).VirtualHosts
 	if inHost {
 		move.VirtualHost = b.name()
 	}
-	if inHost && host != move.VirtualHost {
+	if inHost && id.Host != move.VirtualHost {
 		given, _ := a.brokerURL()
-		if err := a.rabbitMQ(b, inVirtualHost(given, host)); err != nil {
+		if err := a.rabbitMQ(b, inVirtualHost(given, id.Host)); err != nil {
 			return nil, move, err
 		}
 	}
@@ -163,7 +163,7 @@ func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next
 	if err == nil && inHost { // the user may lack the permission for this queue
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
 		defer cancel()
-		_, err = b.port.Count(limited, queue)
+		_, err = b.port.Count(limited, id.Name)
 	}
 	if err == nil {
 		return b, move, nil

@@ -81,7 +81,7 @@ func TestAcceptingAQueueFindsTheTimersOfItsTopicInOtherDatabases(t *testing.T) {
 		"orders.due", "orders.due_shop", "shop.orders.*@events", "/nats/orders.due.shop", "/activemq/Consumer.shop.VirtualTopic.orders.due",
 	} {
 		accept(queue, "late").wants(exitFailed, "1 scheduled", "sekali outbox move orders.due")
-		host, _ := wire.SplitQueueName(queue)
+		host := wire.ParseQueueID(queue).Host
 		accept(queue, wire.QueueName(host, "shop.orders.due@other")).wants(exitDone) // the topic stays
 	}
 	accept("orders.due", "later", "--leave-behind").wants(exitDone, "warning", "1 scheduled")

@@ -41,14 +41,14 @@ func (a *app) checkNextQueue(ctx context.Context, o openInbox, c inbox.Consumer,
 
 // lacks reports whether this is the virtual host of a queue in the registry's form, and says that it has no such queue.
 func (b *broker) lacks(ctx context.Context, registered string) bool {
-	host, queue := wire.SplitQueueName(registered)
-	if !b.traits().VirtualHosts || host != b.name() || b.probe(ctx) != nil {
+	queue := wire.ParseQueueID(registered)
+	if !b.traits().VirtualHosts || queue.Host != b.name() || b.probe(ctx) != nil {
 		return false
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, b.timeout)
 	defer cancel()
-	count, err := b.port.Count(ctx, queue)
+	count, err := b.port.Count(ctx, queue.Name)
 
 	return err == nil && count.Missing
 }

@@ -243,8 +243,9 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	checker, _ := transport.As[port.QueueChecker](b.port)
 	checked := port.QueueCheck{Management: management}
 	for _, name := range sorted(queues) {
-		queue, here := strings.CutPrefix(name, wire.QueueName(b.name(), ""))
-		if !here || wire.QueueName(b.name(), queue) != name || !b.traits().VirtualHosts {
+		id := wire.ParseQueueID(name)
+		queue := id.Name
+		if id.Host != b.name() || !b.traits().VirtualHosts {
 			k.found(port.NotChecked.String(), "queue", name, advice.Prose(elsewhere))
 			continue
 		}

@@ -157,7 +157,7 @@ func (a *app) namesIn(ctx context.Context, dsn, what string) (all []string) {
 	if box, err := s.Inbox(ctx, db, source.Options{Table: table, Logger: a.logger()}); err == nil && what != "kind" {
 		consumers, _ := box.Consumers(ctx)
 		for _, c := range consumers {
-			switch _, queue := wire.SplitQueueName(c.Queue); {
+			switch queue := wire.ParseQueueID(c.Queue).Name; {
 			case what == "consumer":
 				all = append(all, c.Name)
 			case what == "queue":

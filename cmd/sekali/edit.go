@@ -89,7 +89,7 @@ was processed as it was before, it stays "processed", and only
 			return l.explain(err)
 		}
 		if to.VirtualHost != "" && l.registers(c.Context(), to) {
-			e.Queue = wire.HostedQueueName(to.VirtualHost, to.Queue)
+			e.Queue = wire.QueueOn(to.VirtualHost, to.Queue).Hosted()
 		}
 		return a.edit(c, l, f, e, note, raw)
 	}
@@ -149,7 +149,7 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 		case n == 1 && len(f.refs) == 1:
 			a.out.Linef("Next: %s", advice.DLQShow.ID(all[0].Ref("", f.refs[0].id)))
 		case e.Queue != "":
-			_, queue := wire.SplitQueueName(e.Queue)
+			queue := wire.ParseQueueID(e.Queue).Name
 			a.out.Linef("Next: %s", advice.DLQRedrive.Flag("--queue", queue).Flags("--dry-run"))
 		default:
 			a.out.Linef("Next: %s", advice.DLQRedrive.Flags("--dry-run"))

@@ -158,10 +158,8 @@ func (a *app) status(sys *system.System, h health.Health) {
 	} else if n := unasked.InVirtualHosts(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
-	if !h.Lacks(system.TheBroker, "") {
-		for _, b := range h.Unasked().Others() {
-			a.out.Wrap("Not counted: ", advice.Textf("%s.", report.PrintableText(b.Advice())))
-		}
+	for _, b := range h.Unconnected().Others() {
+		a.out.Wrap("Not counted: ", advice.Textf("%s.", report.PrintableText(b.Advice())))
 	}
 
 	if len(h.Outboxes) > 0 {

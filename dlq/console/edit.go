@@ -38,10 +38,13 @@ func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error
 
 	all, err := private.Of(h.letters).Queues(ctx, nil)
 	for _, s := range all {
-		// Without a virtual host, a name is as the consumer registered it.
-		name, ok := strings.CutPrefix(s.Queue, wire.QueueName(l.VirtualHost, ""))
+		name := s.Queue // as the consumer registered it, unless the letter is of the same host
+		id := wire.ParseQueueID(s.Queue)
+		if id.Host == l.VirtualHost {
+			name = id.Name
+		}
 		returnsUnchanged := !strings.ContainsAny(name, "\r\n") && input.FitsField([]byte(name))
-		if name != "" && returnsUnchanged && (ok || l.VirtualHost == "") {
+		if name != "" && returnsUnchanged && (id.Host == l.VirtualHost || l.VirtualHost == "" || l.VirtualHost == "/") {
 			f.Queues = append(f.Queues, name)
 		}
 	}

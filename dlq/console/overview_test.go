@@ -172,6 +172,39 @@ func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
 	}
 }
 
+func TestNoRowIsGreenUnderAProblemThatConcernsIt(t *testing.T) {
+	down := errors.New("down")
+	for name, c := range map[string]struct {
+		change func(s *snapshot)
+		green  int // of two services with two queues each
+	}{
+		"nothing": {func(*snapshot) {}, 4},
+		"the broker": {func(s *snapshot) {
+			s.Unknown = []system.Unknown{{Kind: system.TheBroker, Err: down}}
+			for i := range s.Queues {
+				s.Queues[i].Broker = nil
+			}
+		}, 0},
+		"its database":     {func(s *snapshot) { s.Unknown = []system.Unknown{{Kind: system.PartOutbox, Name: "db", Err: down}} }, 0},
+		"another database": {func(s *snapshot) { s.Unknown = []system.Unknown{{Kind: system.PartOutbox, Name: "x", Err: down}} }, 4},
+		"a stalled instance": {func(s *snapshot) {
+			s.Instances[0].Stalls = []history.Stall{{Since: noon, Text: "the broker does not answer"}}
+		}, 2},
+		"restarts": {func(s *snapshot) { s.Restarts = []health.Restarts{{Database: "db", Service: "service-1", Count: 3}} }, 2},
+	} {
+		s := busy(history.Hour, 2, 2)
+		c.change(s)
+
+		page := render(t, s, "")
+		if green := strings.Count(page, `"state good"`); green != c.green {
+			t.Errorf("%s: %d rows are green, want %d", name, green, c.green)
+		}
+		if strings.Contains(page, "is not connected") {
+			t.Errorf("%s: the page asks for the URL of a broker that the console has", name)
+		}
+	}
+}
+
 func TestABacklogThatOnlyTheApplicationSeesHasNoFigures(t *testing.T) {
 	s := busy(history.Hour, 1, 2)
 	hide := func(q *queues.Queue) {

@@ -224,7 +224,7 @@ func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold
 
 	var rest []queues.Queue
 	for _, q := range service.Queues {
-		row := newRow(q, problems)
+		row := s.newRow(q, problems)
 		if fold && row.urgency == calm && service.Name != "" && len(service.Queues) > 1 {
 			rest = append(rest, q)
 			continue
@@ -232,7 +232,7 @@ func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold
 		all.add(row, s.figures(q))
 	}
 	for _, e := range service.Endpoints {
-		all.add(newRow(e, problems), s.withEndpoints(nil, e))
+		all.add(s.newRow(e, problems), s.withEndpoints(nil, e))
 	}
 	slices.SortStableFunc(all.Rows, func(x, y queueRow) int { return cmp.Compare(x.urgency, y.urgency) })
 	all.Rest, all.Folded = s.figures(rest...), len(rest)
@@ -251,7 +251,7 @@ func (s *serviceRows) add(row queueRow, sum figures) {
 	s.Rows, s.urgency = append(s.Rows, row), min(s.urgency, row.urgency)
 }
 
-func newRow(q queues.Queue, problems []problem.Problem) queueRow {
+func (s *snapshot) newRow(q queues.Queue, problems []problem.Problem) queueRow {
 	row := queueRow{Queue: q, Badge: string(q.KnownState()), Tone: "plain", urgency: calm}
 	if q.Retries.Count > 0 {
 		row.urgency = retrying
@@ -260,17 +260,22 @@ func newRow(q queues.Queue, problems []problem.Problem) queueRow {
 		row.Badge, row.urgency = "runs duplicates", retrying
 	}
 
-	label := q.Label()
 	for _, p := range problems {
-		if p.Consumer != q.Consumer || p.Database != q.Inbox || p.Queue != label && p.Queue != "" || urgencyOf(p) >= row.urgency {
+		if !s.Concerns(p, q) {
 			continue
 		}
-		if p.Queue == "" && p.Consumer == "" { // of the whole database
-			continue
+
+		// A problem of its whole service only takes the colour from a row, unless the service stands still.
+		level := otherProblem
+		ownsBadge := p.Area == problem.InConsumer && (health.Names(p, q) || p.Kind == problem.KindStalled && q.State == dlq.Runs)
+		if ownsBadge {
+			level = urgencyOf(p)
 		}
-		if row.urgency = urgencyOf(p); p.Area == problem.InConsumer {
-			row.Badge, row.Tone = string(p.Kind), string(p.Kind)
+		if ownsBadge && level < row.urgency {
+			row.Badge = string(p.Kind)
+			row.Tone = string(p.Kind)
 		}
+		row.urgency = min(row.urgency, level)
 	}
 	if q.State == dlq.PausedByOperator && row.urgency < paused { // whatever else is wrong, it waits for a resume
 		row.Badge = string(q.State)

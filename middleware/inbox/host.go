@@ -14,11 +14,11 @@ import (
 // queueOperand returns a consumer's next queue as accept-queue needs it. That command takes a bare name for a queue in
 // the consumer's present virtual host, so a move to the host "/" must name it.
 func queueOperand(present, next string) string {
-	if host, _ := wire.SplitQueueName(present); host == "/" {
+	if host := wire.ParseQueueID(present).Host; host == "/" {
 		return next
 	}
 
-	return wire.HostedQueueName(wire.SplitQueueName(next))
+	return wire.ParseQueueID(next).Hosted()
 }
 
 // checkHost records a consumer of the virtual host "/", and from then on refuses its name to other hosts.

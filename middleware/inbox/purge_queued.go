@@ -19,7 +19,7 @@ func (b *Inbox) queuedSince(ctx context.Context, row Consumer) (time.Time, error
 		return time.Time{}, nil
 	}
 
-	_, queue := wire.SplitQueueName(row.Queue)
+	queue := wire.ParseQueueID(row.Queue).Name
 	since, err := store.OldestQueued(ctx, slices.Compact([]string{queue, row.Name}))
 	if sqldb.IsDenied(err) && !b.mayQueueInDatabase(ctx, row) { // the table is another service's
 		return time.Time{}, nil

@@ -98,7 +98,7 @@ func (a *App) checkJoiningTopics(ctx context.Context, known registry) error {
 
 // hasReadBinding reports whether a consumer with a queue to itself has got events that match a binding.
 func (a *App) hasReadBinding(known registry, c inbox.Consumer, binding wire.Route) bool {
-	_, queue := wire.SplitQueueName(c.Queue)
+	queue := wire.ParseQueueID(c.Queue).Name
 	_, rest, _ := strings.Cut(queue, ".") // of TopicExchange: "<service>.<topic>@<exchange>"
 	if own := wire.ParseRoute(rest, ""); own.Exchange != "" {
 		return wire.Matches(binding.Key, own.Key) || wire.Matches(own.Key, binding.Key)

@@ -96,7 +96,7 @@ func (a *App) isUnused(ctx context.Context, c inbox.Consumer) bool {
 		return false
 	}
 
-	_, queue := wire.SplitQueueName(c.Queue)
+	queue := wire.ParseQueueID(c.Queue).Name
 	oldest, err := store.OldestQueued(ctx, []string{queue, c.Name})
 
 	return oldest.IsZero() && err == nil
@@ -169,7 +169,7 @@ func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
 		return false
 	}
 
-	_, queue := wire.SplitQueueName(c.Queue)
+	queue := wire.ParseQueueID(c.Queue).Name
 	former := known.traitsOf(c)
 	address := port.TraitsOf(a.broker).Address(topic)
 	named := func(name string) bool {

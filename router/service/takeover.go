@@ -51,7 +51,7 @@ func (a *App) takeOverByQueue(ctx context.Context, known registry) error {
 			continue
 		}
 
-		registered := wire.QueueName(cmp.Or(a.broker.Name(), "/"), queue)
+		registered := wire.QueueOn(a.broker.Name(), queue).String()
 		var names []string
 		for _, c := range known.consumers {
 			if c.Queue == registered && a.mayTakeOver(known, c) {
@@ -86,7 +86,7 @@ func (r registry) hasRunAsClaimAlone(c inbox.Consumer) bool {
 
 // queueOnOwnRouter returns the topic or queue that such a consumer has read.
 func queueOnOwnRouter(c inbox.Consumer) string {
-	_, name := wire.SplitQueueName(cmp.Or(c.TakenOver, c.Queue))
+	name := wire.ParseQueueID(cmp.Or(c.TakenOver, c.Queue)).Name
 	return name
 }
 

@@ -34,7 +34,7 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 			return nil, system.Unknown{Kind: system.PartInbox, Name: name, Err: err}
 		}
 		if slices.ContainsFunc(consumers, func(c dlq.Status) bool {
-			_, own := wire.SplitQueueName(c.Queue)
+			own := wire.ParseQueueID(c.Queue).Name
 			return c.Inbox == name && c.Queue == s.RegistryName(own) && (own == diedIn || diedIn == "" &&
 				(slices.Contains(topologies[c.Consumer].DeadLetterQueues, source) || ownedBy(source, own)))
 		}) {

@@ -139,10 +139,10 @@ func (b *InBroker) AddStored(ctx context.Context, d system.Database, consumer st
 		return err
 	}
 
-	host, queue := wire.SplitQueueName(registered.Queue)
+	queue := wire.ParseQueueID(registered.Queue)
 	return d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		for _, t := range queued.SummarizeFirst(q, maxStored) {
-			if t.Queue == queue && slices.Contains(queues.TableBrokers(host), t.Broker) {
+			if wire.QueueOn(t.Broker, t.Queue) == queue {
 				b.retrying += t.Rows - t.Holds
 			}
 		}

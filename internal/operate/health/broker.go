@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -43,7 +44,8 @@ func (h *Health) probeBroker(ctx context.Context, s *system.System) {
 
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	if err := s.ProbeBroker(ctx); err != nil {
+	// A service's transport also reports the faults of its database, which say nothing about the broker.
+	if err := s.ProbeBroker(ctx); err != nil && !history.IsInDatabase(err) {
 		h.Unknown = append(h.Unknown, system.Unknown{Kind: system.TheBroker, Err: err})
 	}
 }

@@ -11,7 +11,7 @@ import (
 // ConsumerOf names the consumer of a queue in a sentence. A consumer keeps its name when its queue is renamed, so a
 // command with that name would otherwise seem to concern another queue.
 func ConsumerOf(q queues.Queue) string {
-	if q.Consumer == q.Name {
+	if q.Consumer == q.ID().Name {
 		return "its consumer"
 	}
 
@@ -35,7 +35,7 @@ func AfterFailures(q queues.Queue) (notes []advice.Text) {
 		notes = append(notes, advice.Prose(text))
 	}
 	if q.Former != "" {
-		_, former := wire.SplitQueueName(q.Former)
+		former := wire.ParseQueueID(q.Former).Name
 		notes = append(notes, advice.Textf("Failed messages that are not dead letters may wait in the retry queues of its former "+
 			"queue %s, which are not counted here. To check, look in RabbitMQ's management UI for queues whose names begin "+
 			"with %q. If one has messages, make dead letters of them: %s", q.Former, former+".retry.", advice.CollectAll.With("QUEUE")))

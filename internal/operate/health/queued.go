@@ -78,8 +78,8 @@ func (h *Health) judgeStored() {
 	for i := range h.Queues {
 		q := &h.Queues[i]
 		d := &q.Delay
-		broker, _ := wire.SplitQueueName(q.Queue) // after a move, only the queue names it
-		hasTable := traits.Decode(cmp.Or(q.BrokerName, broker), q.Traits).DatabaseQueues
+		broker := cmp.Or(q.BrokerName, q.ID().Host) // after a move, only the queue names it
+		hasTable := traits.Decode(broker, q.Traits).DatabaseQueues
 		q.Stored.Unread = hasTable && !q.Retries.Known && h.Lacks(system.PartOutbox, q.Inbox)
 
 		switch {
@@ -97,11 +97,10 @@ func (h *Health) judgeStored() {
 	}
 }
 
-// registered returns the queue's name as the registry writes it. That takes a broker without a name for the virtual host "/".
-func (t tableQueue) registered() string { return wire.QueueName(cmp.Or(t.Broker, "/"), t.Queue) }
+func (t tableQueue) id() wire.QueueID { return wire.QueueOn(t.Broker, t.Queue) }
 
 func (t tableQueue) belongsTo(q queues.Queue) bool {
-	return q.Consumer != "" && q.Inbox == t.database && q.Queue == t.registered()
+	return q.Consumer != "" && q.Inbox == t.database && q.ID() == t.id()
 }
 
 // mayUseTable reports whether the registry or the table itself says that a consumer has messages in the database.
@@ -112,12 +111,12 @@ func (h Health) mayUseTable(q queues.Queue) bool {
 
 // hasLettersOf reports whether the rows are uncollected or unstorable dead letters of q.
 func (t tableQueue) hasLettersOf(q queues.Queue) bool {
-	return t.database == q.Inbox && strings.HasPrefix(t.registered(), q.Queue+".dlq")
+	return t.database == q.Inbox && t.id().Host == q.ID().Host && strings.HasPrefix(t.Queue, q.ID().Name+".dlq")
 }
 
 // isCountedIn reports whether the depth of q has these unstorable letters. Only a service's broker counts the table.
 func (t tableQueue) isCountedIn(q queues.Queue) bool {
-	return q.Broker != nil && q.Broker.UnstorableIn[t.Queue] > 0
+	return q.Broker != nil && q.ID().Host == t.id().Host && q.Broker.UnstorableIn[t.Queue] > 0
 }
 
 // addTableQueues adds the rows that wait too long. The broker's depth does not show them.

@@ -103,9 +103,8 @@ func (h *Health) repairUnread(u history.UnreadQueue) advice.Text {
 
 	var similar []string
 	for _, q := range h.Queues {
-		broker, name := wire.SplitQueueName(q.Queue)
-		if q.Consumer != "" && broker == u.Broker && misspells(u.Queue, name) {
-			similar = append(similar, name)
+		if q.Consumer != "" && q.ID().Host == u.Broker && misspells(u.Queue, q.ID().Name) {
+			similar = append(similar, q.ID().Name)
 		}
 	}
 	meant, label := "QUEUE", "another QUEUE"
@@ -116,7 +115,7 @@ func (h *Health) repairUnread(u history.UnreadQueue) advice.Text {
 	// The messages were never delivered, but cannot prove that. Other dead letters must not be accepted with them.
 	redrive := advice.DLQRedrive.Flag("--queue", meant).Flags("--reason", "unexplained")
 	hasLetters := func(q queues.Queue) bool {
-		return q.Letters > 0 && (len(similar) != 1 || q.Queue == wire.QueueName(u.Broker, meant))
+		return q.Letters > 0 && (len(similar) != 1 || q.ID() == wire.QueueOn(u.Broker, meant))
 	}
 	if !slices.ContainsFunc(h.Queues, hasLetters) {
 		redrive = redrive.Flags("--accept-unknown")

@@ -46,7 +46,7 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		for _, q := range queues.Named(s, statuses) {
 			var host string
 			if queues.TraitsOf(q.Status).VirtualHosts {
-				host, q.Name = wire.SplitQueueName(q.Queue)
+				host = q.ID().Host
 			}
 			if !queues.TraitsOf(q.Status).CopiesPassRabbitMQ() && q.Matches(f) {
 				return cmp.Or(q.BrokerName, host), nil
@@ -97,7 +97,7 @@ func serviceOf(k dlq.Kind, statuses []dlq.Status, stored map[string]storing, own
 		return k.Broker
 	}
 	if c, ok := stored[k.Queue]; ok {
-		return c.host
+		return c.queue.Host
 	}
 	if status := statusOf(k, statuses); own == "" && status != nil && status.BrokerName == port.Unnamed {
 		return port.Unnamed

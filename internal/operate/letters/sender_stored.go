@@ -18,14 +18,17 @@ import (
 )
 
 // storing is a consumer on RabbitMQ whose service sends its redrives.
-type storing struct{ host, queue, service string }
+type storing struct {
+	queue   wire.QueueID
+	service string
+}
 
 // findStoring returns those among the consumers of some queues, which have their names on the broker.
 func findStoring(ctx context.Context, s *system.System, statuses []dlq.Status, names []string) (all []storing, err error) {
 	readings := make(map[string]queues.Readings) // by inbox
 	for _, status := range statuses {
-		host, queue := wire.SplitQueueName(status.Queue)
-		if !queues.TraitsOf(status).VirtualHosts || !slices.Contains(names, queue) {
+		queue := wire.ParseQueueID(status.Queue)
+		if !queues.TraitsOf(status).VirtualHosts || !slices.Contains(names, queue.Name) {
 			continue
 		}
 
@@ -42,7 +45,7 @@ func findStoring(ctx context.Context, s *system.System, statuses []dlq.Status, n
 			return nil, err
 		}
 		if reading.StoredRetries {
-			all = append(all, storing{host, queue, c.Service})
+			all = append(all, storing{queue, c.Service})
 		}
 	}
 
@@ -79,19 +82,19 @@ func storingOfLetters(
 
 	byQueue := make(map[string]storing)
 	for _, c := range candidates {
-		if f.VirtualHost != "" && f.VirtualHost != c.host {
+		if f.VirtualHost != "" && f.VirtualHost != c.queue.Host {
 			continue
 		}
 
 		its := f
-		its.Queue = c.queue
-		its.VirtualHost = c.host
+		its.Queue = c.queue.Name
+		its.VirtualHost = c.queue.Host
 		found, err := hasLetters(ctx, s, its)
 		if err != nil {
 			return nil, err
 		}
 		if found {
-			byQueue[c.queue] = c
+			byQueue[c.queue.Name] = c
 		}
 	}
 
@@ -122,7 +125,7 @@ func HandOverRun(ctx context.Context, s *system.System, run dlq.Run, own string)
 	}
 
 	// A run that an operator's process has begun does not say where. Resume refuses a wrong virtual host.
-	inOtherHost := func(c storing) bool { return c.host != cmp.Or(run.Broker, own, c.host) }
+	inOtherHost := func(c storing) bool { return c.queue.Host != cmp.Or(run.Broker, own, c.queue.Host) }
 	statuses, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return "", err
@@ -134,12 +137,12 @@ func HandOverRun(ctx context.Context, s *system.System, run dlq.Run, own string)
 	}
 
 	for _, queue := range run.Queues {
-		if !slices.Contains(all, storing{all[0].host, queue, all[0].service}) {
+		if !slices.Contains(all, storing{wire.QueueOn(all[0].queue.Host, queue), all[0].service}) {
 			return "", nil
 		}
 	}
 
-	return all[0].host, nil
+	return all[0].queue.Host, nil
 }
 
 // IsVirtualHost reports whether f.VirtualHost is known to be one of RabbitMQ, and not the name of another broker. Only the

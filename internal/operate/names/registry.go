@@ -37,8 +37,8 @@ type registry []consumer
 // consumer is a registered consumer with the names that its broker knows.
 type consumer struct {
 	name string
-	// queue is the name under which its letters and retries are stored. host is its broker or virtual host.
-	queue, host string
+	// queue is the one under which its letters and retries are stored.
+	queue wire.QueueID
 	// sources are the queues, groups and topics that a Watermill handler reads. Its queue is the handler's name.
 	sources []string
 }
@@ -77,8 +77,7 @@ func readConsumers(ctx context.Context, box *inbox.Inbox) (all []consumer, err e
 	}
 
 	for _, row := range rows {
-		c := consumer{name: row.Name}
-		c.host, c.queue = wire.SplitQueueName(row.Queue)
+		c := consumer{name: row.Name, queue: wire.ParseQueueID(row.Queue)}
 		for _, source := range sources[row.Name] {
 			c.sources = append(c.sources, source.Queue, source.Group, source.Topic)
 		}
@@ -98,7 +97,7 @@ func (r registry) consumers() (names []string) {
 
 func (r registry) queues() (names []string) {
 	for _, c := range r {
-		names = append(names, c.queue)
+		names = append(names, c.queue.Name)
 	}
 
 	return names
@@ -106,8 +105,8 @@ func (r registry) queues() (names []string) {
 
 // hasPrinted reports whether a name with a broker or virtual host, such as "orders (kafka)", is a consumer's queue.
 func (r registry) hasPrinted(typed string) bool {
-	host, queue, _ := wire.ParsePrintedQueue(typed)
-	return slices.ContainsFunc(r, func(c consumer) bool { return c.host == host && c.queue == queue })
+	queue, _ := wire.ParsePrintedQueue(typed)
+	return slices.ContainsFunc(r, func(c consumer) bool { return c.queue == queue })
 }
 
 // unknownQueue is unknown for a queue. If the name is what a Watermill handler reads, it says what to type instead.
@@ -115,7 +114,7 @@ func (r registry) unknownQueue(label Label, typed string, known []string) advice
 	var handlers []string
 	for _, c := range r {
 		if slices.Contains(c.sources, typed) {
-			handlers = append(handlers, fmt.Sprintf("%s %q", label("queue"), c.queue))
+			handlers = append(handlers, fmt.Sprintf("%s %q", label("queue"), c.queue.Name))
 		}
 	}
 	if len(handlers) == 0 {

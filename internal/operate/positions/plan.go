@@ -48,7 +48,9 @@ type Plan struct {
 // NewPlan changes nothing. It returns a system.RefusalError if the target does not exist.
 func NewPlan(ctx context.Context, s Subject, r Request) (*Plan, error) {
 	p := &Plan{Request: r, subject: s, Facts: Facts{Database: s.Database.Name, Consumer: s.Consumer}}
-	p.broker, p.queue = wire.SplitQueueName(s.Consumer.Queue)
+	queue := wire.ParseQueueID(s.Consumer.Queue)
+	p.broker = queue.Host
+	p.queue = queue.Name
 	p.topic = strings.TrimSuffix(p.queue, path.Ext(p.queue)) // the service follows the last dot
 
 	found, err := p.survey(ctx)

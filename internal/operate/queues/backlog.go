@@ -5,13 +5,13 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // Backlog is the dead letters that are still in the broker. A queue that consumers share counts once.
@@ -80,9 +80,16 @@ func ReadBacklog(ctx context.Context, s *system.System, f dlq.Filter) (Backlog, 
 	return BacklogOf(slices.DeleteFunc(queues, func(q Queue) bool { return !q.Matches(f) })), err
 }
 
-// Matches looks only at the queue and the consumer of f.
+// Matches looks only at the queue, the virtual host and the consumer of f.
 func (q Queue) Matches(f dlq.Filter) bool {
-	return (f.Consumer == "" || q.Consumer == f.Consumer) && (f.Queue == "" || q.Queue == f.Queue || q.Name == f.Queue)
+	id := q.ID()
+	named := f.Queue == "" || slices.Contains([]string{id.Name, q.Queue, q.Name}, f.Queue)
+
+	// Letters of a queue without a consumer may not know their host.
+	hostMatters := f.Queue != "" && f.VirtualHost != "" && f.VirtualHost != port.Unnamed && q.Consumer != ""
+	inHost := !hostMatters || id.Host == f.VirtualHost
+
+	return named && inHost && (f.Consumer == "" || q.Consumer == f.Consumer)
 }
 
 // Uncollected is that part of ReadBacklog.
@@ -97,10 +104,7 @@ const Nameless = "(unknown queue)"
 // Named returns a Queue for each status, with the name that operators know.
 func Named(s *system.System, all []dlq.Status) (queues []Queue) {
 	for _, status := range all {
-		name := strings.TrimPrefix(status.Queue, s.RegistryName(""))
-		if status.BrokerName != "" {
-			name = strings.TrimPrefix(status.Queue, wire.QueueName(status.BrokerName, ""))
-		}
+		name := shownName(s.VirtualHost(), status, all)
 		if status.Top != nil && status.Top.Queue == "" {
 			name = ""
 		}
@@ -108,6 +112,23 @@ func Named(s *system.System, all []dlq.Status) (queues []Queue) {
 	}
 
 	return queues
+}
+
+// shownName leaves out the host where that is unambiguous. host is the virtual host to which the tool is connected.
+func shownName(host string, status dlq.Status, all []dlq.Status) string {
+	id := wire.ParseQueueID(status.Queue)
+	if id.Host == cmp.Or(status.BrokerName, host) {
+		return id.Name
+	}
+
+	ownsBareName := func(other dlq.Status) bool {
+		return other.BrokerName == "" && other.Queue == wire.QueueName(host, id.Name)
+	}
+	if status.BrokerName == "" && slices.ContainsFunc(all, ownsBareName) {
+		return id.Hosted()
+	}
+
+	return status.Queue
 }
 
 // Unstorable is the problem of a queue with n letters that the database refused.

@@ -39,10 +39,10 @@ type Move struct {
 // changesOnlyHost reports whether only the virtual host changes. The registry writes a virtual host like the name of
 // another broker, so that needs evidence: the URL has the new host, or the queue keeps its name.
 func (m Move) changesOnlyHost(old dlq.Status) bool {
-	host, queue := wire.SplitQueueName(m.Queue)
-	needsOwnURL := traits.Presume(host).Scheme != ""
+	queue := wire.ParseQueueID(m.Queue)
+	needsOwnURL := traits.Presume(queue.Host).Scheme != ""
 
-	return TraitsOf(old).VirtualHosts && (host == m.VirtualHost || !needsOwnURL && queue == bare(old.Queue))
+	return TraitsOf(old).VirtualHosts && (queue.Host == m.VirtualHost || !needsOwnURL && queue.Name == bare(old.Queue))
 }
 
 // FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox.
@@ -122,8 +122,8 @@ func (l *Leftovers) addUncounted(queue string, move Move, old dlq.Status) {
 		"that %s empty, because the new version does not read what is left",
 		queue, cmp.Or(old.Uncounted, "to count it, give the old broker's URL as --broker"), where)
 
-	from, _ := wire.SplitQueueName(queue)
-	to, _ := wire.SplitQueueName(move.Queue)
+	from := wire.ParseQueueID(queue).Host
+	to := wire.ParseQueueID(move.Queue).Host
 	if from == to || old.State == dlq.Runs || move.NoAccess && move.changesOnlyHost(old) {
 		l.Warnings = append(l.Warnings, text)
 		return
@@ -137,7 +137,7 @@ func (l *Leftovers) addBroker(queue string, move Move, old dlq.Status) {
 		l.addUncounted(queue, move, old)
 		return
 	}
-	if from, _ := wire.SplitQueueName(queue); d.Missing && move.VirtualHost != "" && move.VirtualHost != from {
+	if from := wire.ParseQueueID(queue).Host; d.Missing && move.VirtualHost != "" && move.VirtualHost != from {
 		l.Warnings = append(l.Warnings, advice.Textf("this RabbitMQ does not have the old queue %q: if another one "+
 			"has, check there that it is empty", queue))
 	}
@@ -243,34 +243,31 @@ func (t topics) isOne() bool {
 // topicsOf returns the topics for which a transport gives a service a queue of this name. Only KeepSent records the
 // real one. t is the consumer's topology, if it has one.
 func topicsOf(registered, service string, t driver.Topology) topics {
-	broker, queue := wire.SplitQueueName(registered)
-	if t.Broker != broker { // the consumer has not run there
-		t = driver.Topology{Broker: broker}
+	queue := wire.ParseQueueID(registered)
+	if t.Broker != queue.Host { // the consumer has not run there
+		t = driver.Topology{Broker: queue.Host}
 	}
-	if found := traits.Recorded(t).AddressTopics(queue); found != nil {
+	if found := traits.Recorded(t).AddressTopics(queue.Name); found != nil {
 		return found
 	}
 
-	found := topics{queue}
+	found := topics{queue.Name}
 	for _, suffix := range []string{"_" + strings.ReplaceAll(service, "_", "~"), "." + service} { // PubSub, package pubsub
-		if topic, ok := strings.CutSuffix(queue, suffix); ok {
+		if topic, ok := strings.CutSuffix(queue.Name, suffix); ok {
 			found = append(found, topic)
 		}
 	}
 
-	_, rest, _ := strings.Cut(queue, ".")
+	_, rest, _ := strings.Cut(queue.Name, ".")
 	if at := strings.LastIndex(rest, "@"); at > 0 { // TopicExchange
 		found = append(found, rest[:at])
 	}
 
-	return append(found, traits.VirtualTopics(queue)...)
+	return append(found, traits.VirtualTopics(queue.Name)...)
 }
 
 // bare returns the name that a registered queue has on its broker.
-func bare(registered string) string {
-	_, queue := wire.SplitQueueName(registered)
-	return queue
-}
+func bare(registered string) string { return wire.ParseQueueID(registered).Name }
 
 // MoveRetries addresses what waits for a consumer's queue in its own outbox to its new queue: retries, and replayed
 // or deferred messages.

@@ -13,15 +13,15 @@ import (
 
 // Reads reports whether a printed name with a broker or virtual host is the name of a consumer's queue.
 func Reads(c inbox.Consumer, printed string) bool {
-	host, queue, ok := wire.ParsePrintedQueue(printed)
-	return ok && c.Queue == wire.QueueName(host, queue)
+	queue, hasHost := wire.ParsePrintedQueue(printed)
+	return hasHost && wire.ParseQueueID(c.Queue) == queue
 }
 
 // ResolveNames lets a filter have a printed name as its Queue or Consumer. A queue or consumer that really has such a
 // name goes first.
 func ResolveNames(ctx context.Context, s *system.System, f dlq.Filter) (dlq.Filter, error) {
-	host, queue, queuePrinted := wire.ParsePrintedQueue(f.Queue)
-	_, _, consumerPrinted := wire.ParsePrintedQueue(f.Consumer)
+	queue, queuePrinted := wire.ParsePrintedQueue(f.Queue)
+	_, consumerPrinted := wire.ParsePrintedQueue(f.Consumer)
 	if !queuePrinted && !consumerPrinted {
 		return f, nil
 	}
@@ -46,8 +46,7 @@ func ResolveNames(ctx context.Context, s *system.System, f dlq.Filter) (dlq.Filt
 	}
 
 	registered := slices.ContainsFunc(statuses, func(q dlq.Status) bool {
-		_, name := wire.SplitQueueName(q.Queue)
-		return name == f.Queue
+		return wire.ParseQueueID(q.Queue).Name == f.Queue
 	})
 	if !queuePrinted || registered {
 		return f, nil
@@ -55,8 +54,8 @@ func ResolveNames(ctx context.Context, s *system.System, f dlq.Filter) (dlq.Filt
 
 	n, unread := s.Count(ctx, dlq.Filter{Queue: f.Queue, States: dlq.States()})
 	if n == 0 {
-		f.Queue = queue
-		f.VirtualHost = host
+		f.Queue = queue.Name
+		f.VirtualHost = queue.Host
 	}
 
 	return f, system.Incomplete(unread)

@@ -29,7 +29,7 @@ type Partition struct {
 // MayHavePositions reports whether to look for the positions of a registered queue. Its name counts beside the recorded
 // traits: positions move before the consumer starts there, and an older instance records no change of the transport.
 func MayHavePositions(registered string, recorded traits.Set) bool {
-	broker, _ := wire.SplitQueueName(registered)
+	broker := wire.ParseQueueID(registered).Host
 	return recorded.Log || traits.Presume(broker).Log
 }
 
@@ -55,8 +55,8 @@ func Partitions(ctx context.Context, d system.Database) (all []Partition, err er
 	var rows []offsets.Position
 	err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) { rows = offsets.All(q) })
 	for _, row := range rows {
-		queue := wire.QueueName(row.Broker, row.Queue)
-		if i := slices.IndexFunc(consumers, func(c inbox.Consumer) bool { return c.Queue == queue }); i >= 0 {
+		queue := wire.QueueOn(row.Broker, row.Queue)
+		if i := slices.IndexFunc(consumers, func(c inbox.Consumer) bool { return wire.ParseQueueID(c.Queue) == queue }); i >= 0 {
 			all = append(all, Partition{row, d.Name, consumers[i]})
 		}
 	}

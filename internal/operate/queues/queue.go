@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -18,7 +19,7 @@ import (
 type Queue struct {
 	dlq.Status
 
-	// Name as the broker knows it, if it is in the broker's virtual host.
+	// Name is for people. It has the virtual host unless the tool is connected to that host, so compare ID instead.
 	Name string
 	// Tables is set if an OwnTable has some of its letters. Status then has their sum.
 	Tables []Share
@@ -75,6 +76,9 @@ type Queue struct {
 	// BetweenTurns says that a queue with key lanes has no consumer at this moment, while instances stand by.
 	BetweenTurns bool `json:"-"`
 }
+
+// ID identifies the queue, whatever the tool is connected to.
+func (q Queue) ID() wire.QueueID { return wire.ParseQueueID(q.Queue) }
 
 // TraitsOf returns the traits of a queue's transport.
 func TraitsOf(s dlq.Status) traits.Set { return traits.Decode(s.BrokerName, s.Traits) }

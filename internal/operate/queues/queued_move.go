@@ -20,9 +20,9 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost boo
 		return 0, err
 	}
 
-	oldBroker, oldQueue := wire.SplitQueueName(from)
-	broker, queue := wire.SplitQueueName(to)
-	throughOutbox := !onlyHost && !traits.PresumeAlike(oldBroker, broker)
+	source := wire.ParseQueueID(from)
+	target := wire.ParseQueueID(to)
+	throughOutbox := !onlyHost && !traits.PresumeAlike(source.Host, target.Host)
 	if throughOutbox { // the rows get new IDs there, so a copy would no longer withhold them
 		if err := environment.CheckDecided(ctx, db); err != nil {
 			return 0, err
@@ -35,15 +35,15 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost boo
 
 	err = db.Write(ctx, func(q *sqldb.Tx) error {
 		moved = 0
-		for _, name := range TableBrokers(oldBroker) {
-			target := queued.NewQueue(db, broker, queue)
-			if broker == oldBroker {
-				target = queued.NewQueue(db, name, queue)
+		for _, name := range TableBrokers(source.Host) {
+			rows := queued.NewQueue(db, target.Host, target.Name)
+			if target.Host == source.Host {
+				rows = queued.NewQueue(db, name, target.Name)
 			}
 
-			moved += queued.NewQueue(db, name, oldQueue).MoveTo(q, target)
+			moved += queued.NewQueue(db, name, source.Name).MoveTo(q, rows)
 			if throughOutbox {
-				target.MoveToOutbox(q)
+				rows.MoveToOutbox(q)
 			}
 		}
 		return nil
@@ -55,17 +55,17 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost boo
 // copyPositions lets a new queue of the same Kafka topic go on where the old queue is. Old instances may still run, so
 // the old queue keeps its rows.
 func copyPositions(ctx context.Context, db *sqldb.DB, from, to string) error {
-	oldBroker, oldQueue := wire.SplitQueueName(from)
-	broker, queue := wire.SplitQueueName(to)
-	if !traits.Presume(oldBroker).Log || !traits.Presume(broker).Log { // see MayHavePositions
+	source := wire.ParseQueueID(from)
+	target := wire.ParseQueueID(to)
+	if !traits.Presume(source.Host).Log || !traits.Presume(target.Host).Log { // see MayHavePositions
 		return nil
 	}
 
-	topic := strings.TrimSuffix(queue, path.Ext(queue)) // the service follows the last dot
+	topic := strings.TrimSuffix(target.Name, path.Ext(target.Name)) // the service follows the last dot
 
 	return db.Write(ctx, func(q *sqldb.Tx) error {
-		for _, p := range offsets.OfQueue(q, oldBroker, oldQueue) {
-			if p.Broker, p.Queue, p.Version = broker, queue, 0; p.Topic == topic {
+		for _, p := range offsets.OfQueue(q, source.Host, source.Name) {
+			if p.Broker, p.Queue, p.Version = target.Host, target.Name, 0; p.Topic == topic {
 				offsets.Delete(q, p)
 				offsets.Save(q, p)
 			}

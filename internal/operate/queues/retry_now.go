@@ -46,8 +46,8 @@ func FindBackoffs(ctx context.Context, s *system.System, database string, c inbo
 		return Backoffs{}, nil
 	}
 
-	broker, queue := wire.SplitQueueName(c.Queue)
-	b := Backoffs{database: s.Databases[at], consumer: c.Name, queue: queue}
+	queue := wire.ParseQueueID(c.Queue)
+	b := Backoffs{database: s.Databases[at], consumer: c.Name, queue: queue.Name}
 	db := b.database.Link.Outbox
 	if err := environment.CheckDecided(ctx, db); err != nil {
 		return b, b.database.Explained(err)
@@ -57,15 +57,15 @@ func FindBackoffs(ctx context.Context, s *system.System, database string, c inbo
 		return b, b.database.Explained(err)
 	}
 	if hasTable {
-		for _, name := range TableBrokers(broker) {
-			b.queues = append(b.queues, queued.NewQueue(db, name, queue))
+		for _, name := range TableBrokers(queue.Host) {
+			b.queues = append(b.queues, queued.NewQueue(db, name, queue.Name))
 		}
 	}
 
 	err = db.Read(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&b.Count, &b.lastLater},
 			"SELECT count(*), coalesce(MAX(id), 0) FROM sekali_outbox_later WHERE "+laterBackoffs,
-			outboxrow.RetryName, url.QueryEscape(queue))
+			outboxrow.RetryName, url.QueryEscape(queue.Name))
 		for _, u := range b.queues {
 			n, last := u.CountNotDue(q, outboxrow.HasFailed)
 			b.Count += n

@@ -15,12 +15,11 @@ import (
 // consumer of "/shop/stock" means "/shop/stock.v2", and has to write "/%2F/stock.v2" for the host "/". Other brokers
 // have no virtual hosts. There, a bare name is a move to RabbitMQ, and leavesBroker says so.
 func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed string) (queue string, leavesBroker bool, err error) {
-	host, name := wire.SplitQueueName(typed)
-	if name != typed {
-		return wire.QueueName(host, name), false, nil
+	if id := wire.ParseQueueID(typed); id.Name != typed {
+		return id.String(), false, nil
 	}
 
-	own, _ := wire.SplitQueueName(c.Queue)
+	own := wire.ParseQueueID(c.Queue).Host
 	if own == "/" {
 		return typed, false, nil
 	}
@@ -40,6 +39,6 @@ func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed st
 }
 
 func hasScheme(registered string) bool {
-	broker, _ := wire.SplitQueueName(registered)
+	broker := wire.ParseQueueID(registered).Host
 	return traits.Presume(broker).Scheme != ""
 }

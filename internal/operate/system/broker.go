@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -36,10 +37,14 @@ func (b limitedBroker) Count(ctx context.Context, queue string) (broker.Count, e
 	return count, unreachable(err)
 }
 
-// unreachable leaves the error of a broker that answers, but cannot count.
+// unreachable names the part that has failed: a service's transport counts in its database, too. It leaves the error of
+// a broker that answers, but cannot count.
 func unreachable(err error) error {
 	if err == nil || errors.Is(err, errors.ErrUnsupported) {
 		return err
+	}
+	if history.IsInDatabase(err) {
+		return Unknown{Kind: QueuedTable, Err: err}
 	}
 
 	return Unknown{Kind: TheBroker, Err: err}

@@ -21,6 +21,7 @@ type Part string
 // The parts that a system has once.
 const (
 	TheBroker     Part = "the broker"
+	QueuedTable   Part = "the table of queued messages"
 	LettersTable  Part = "the table of dead letters"
 	TheRegistry   Part = "the registry of consumers"
 	TheComparison Part = "the comparison with sent messages"
@@ -48,7 +49,7 @@ func (u Unknown) What() string { return strings.TrimSpace(string(u.Kind) + " " +
 
 func (u Unknown) Error() string {
 	cause := secret.Mask(u.Err.Error())
-	unprobed := u.Kind == LettersTable || u.Kind == OwnLetters || u.Kind == TheRegistry
+	unprobed := u.Kind == LettersTable || u.Kind == OwnLetters || u.Kind == TheRegistry || u.Kind == QueuedTable
 	what := u.What()
 	if u.Kind == PartInbox {
 		what = Named(string(u.Kind), u.Name)

@@ -1,7 +1,6 @@
 package waiting
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -146,11 +145,10 @@ func (d *database) readPhase(ctx context.Context) error {
 }
 
 // consumerOf returns the zero value if no consumer has the queue. The rows of an outbox do not name their broker.
-// The registry writes a broker without a name as "/".
 func (d *database) consumerOf(broker, queue string, anyBroker bool) inbox.Consumer {
 	for _, c := range d.consumers {
-		itsBroker, itsQueue := wire.SplitQueueName(c.Queue)
-		if itsQueue == queue && (anyBroker || itsBroker == cmp.Or(broker, "/")) {
+		own := wire.ParseQueueID(c.Queue)
+		if own == wire.QueueOn(broker, queue) || anyBroker && own.Name == queue {
 			return c
 		}
 	}

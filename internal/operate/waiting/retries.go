@@ -39,10 +39,10 @@ func ListRetries(ctx context.Context, s *system.System, query RetryQuery) (Page[
 // queueIn returns the wanted queue, and the name of its broker. Empty results stand for any.
 // ok is false if d cannot have it.
 func (query RetryQuery) queueIn(d *database) (host, queue string, ok bool) {
-	host, queue, printed := wire.ParsePrintedQueue(query.Queue)
-	if !printed || d.consumerOf("", query.Queue, true).Name != "" {
-		host = ""
-		queue = query.Queue
+	queue = query.Queue
+	if id, hasHost := wire.ParsePrintedQueue(queue); hasHost && d.consumerOf("", queue, true).Name == "" {
+		host = id.Host
+		queue = id.Name
 	}
 	if query.Consumer == "" {
 		return host, queue, true
@@ -52,10 +52,10 @@ func (query RetryQuery) queueIn(d *database) (host, queue string, ok bool) {
 	if at < 0 {
 		return "", "", false
 	}
-	itsHost, itsQueue := wire.SplitQueueName(d.consumers[at].Queue)
-	agrees := (host == "" || host == itsHost) && (queue == "" || queue == itsQueue)
+	own := wire.ParseQueueID(d.consumers[at].Queue)
+	agrees := (host == "" || host == own.Host) && (queue == "" || queue == own.Name)
 
-	return itsHost, itsQueue, agrees && itsQueue != ""
+	return own.Host, own.Name, agrees && own.Name != ""
 }
 
 func (query RetryQuery) addStreams(q *sqldb.Tx, d *database, m *merge) {

@@ -21,7 +21,7 @@ func Unlisted(ctx context.Context, s *system.System) (consumers []string) {
 		topologies, _ := private.Of(d.Inbox).Topologies(ctx)
 		registered, _ := d.Inbox.Consumers(ctx)
 		for _, c := range registered {
-			host, _ := wire.SplitQueueName(c.Queue)
+			host := wire.ParseQueueID(c.Queue).Host
 			namesOtherBroker := traits.Presume(host) != traits.Set{}
 			if c.Queue != "" && !namesOtherBroker && traits.Recorded(topologies[c.Name]).RetryQueues {
 				consumers = append(consumers, c.Name)

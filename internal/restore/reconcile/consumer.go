@@ -93,7 +93,9 @@ func (c *Comparison) subscribe(all []recovery.Subscription) {
 		c.Topics = c.Selection.Topics
 	}
 
-	c.Broker, c.Queue = wire.SplitQueueName(c.Registration.Queue)
+	queue := wire.ParseQueueID(c.Registration.Queue)
+	c.Broker = queue.Host
+	c.Queue = queue.Name
 	if c.Subscription != nil {
 		c.Broker = c.Subscription.Broker
 		if c.Broker == "" {

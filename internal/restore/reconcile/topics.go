@@ -86,14 +86,14 @@ func (c *Comparison) Reads(t recovery.SentTopic) bool {
 // MovedFrom reports that a former queue of the consumer would have got a topic that its present one does not.
 func (c *Comparison) MovedFrom(t recovery.SentTopic) bool {
 	return !c.Reads(t) && slices.ContainsFunc(c.FormerQueues, func(former string) bool {
-		broker, queue := wire.SplitQueueName(former)
+		queue := wire.ParseQueueID(former)
 		named := func(topic string) bool {
-			return topic == t.Topic || strings.Replace(c.Queue, topic, t.Topic, 1) == queue
+			return topic == t.Topic || strings.Replace(c.Queue, topic, t.Topic, 1) == queue.Name
 		}
-		leftAddress := slices.Contains(traits.Presume(broker).AddressTopics(queue), t.Topic) &&
+		leftAddress := slices.Contains(traits.Presume(queue.Host).AddressTopics(queue.Name), t.Topic) &&
 			!slices.Contains(c.Traits.AddressTopics(c.Queue), t.Topic)
 
-		return (t.Broker == "" || t.Broker == broker) && (queue == t.Topic || leftAddress || slices.ContainsFunc(c.Topics, named))
+		return (t.Broker == "" || t.Broker == queue.Host) && (queue.Name == t.Topic || leftAddress || slices.ContainsFunc(c.Topics, named))
 	})
 }
 

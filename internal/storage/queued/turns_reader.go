@@ -5,7 +5,6 @@ package queued
 // compare whole holders, so a release that writes no such hash still takes turns with one that does.
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -26,7 +25,7 @@ func readerMark(process, queue string) string {
 // TurnHolder returns the holder under which a process takes the turns of this queue. session must be random.
 func (u Queue) TurnHolder(process, session string) string {
 	const sessionLength = 20
-	registered := wire.QueueName(cmp.Or(outboxrow.Decode(u.broker), "/"), outboxrow.Decode(u.topic))
+	registered := wire.QueueOn(outboxrow.Decode(u.broker), outboxrow.Decode(u.topic)).String()
 
 	return readerMark(process, registered) + session[:min(len(session), sessionLength)]
 }

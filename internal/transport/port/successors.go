@@ -27,7 +27,7 @@ func (r relayed) sendToSuccessors(ctx context.Context, all []inbox.Consumer, que
 
 	var successors []string
 	for _, c := range all {
-		_, was := wire.SplitQueueName(former[c.Name])
+		was := wire.ParseQueueID(former[c.Name]).Name
 		mayHaveRead := was == queue || was == "" && c.Name == queue
 		if mayHaveRead && wire.OfApplication(c.Queue) && c.Service == private.Of(r.registry).Service() {
 			successors = append(successors, c.Name)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -70,5 +71,5 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	rows, err := b.queue(queue).Ready(ctx)
 	n.Waiting, n.Missing = n.Waiting+rows, n.Missing && rows == 0
 
-	return n, err
+	return n, history.InDatabase(err)
 }

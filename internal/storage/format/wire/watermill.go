@@ -33,6 +33,5 @@ const Application = "watermill"
 // OfApplication reports whether a queue of the registry belongs to such a service. The queue has its consumer's name,
 // and says nothing about the broker.
 func OfApplication(registered string) bool {
-	host, _ := SplitQueueName(registered)
-	return host == Application
+	return ParseQueueID(registered).Host == Application
 }

@@ -1,0 +1,43 @@
+package health
+
+import (
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// Concerns reports whether a problem keeps a queue or endpoint from being called well. The problem may name it, or
+// affect something on which it depends: its service's instances, its database, or its broker.
+func (h Health) Concerns(p problem.Problem, q queues.Queue) bool {
+	switch {
+	case p.Area == problem.Unreachable:
+		return slices.ContainsFunc(h.Unknown, func(u system.Unknown) bool { return u.What() == p.Part && dependsOn(q, u) })
+	case p.Consumer != "" || p.Queue != "":
+		return Names(p, q)
+	case p.Database != q.Inbox:
+		return false
+	case p.Area == problem.InConsumer:
+		return p.Service == "" || p.Service == q.Service
+	default:
+		return p.Kind == problem.KindCopy || p.Kind == problem.KindRecovering // both withhold the database's work
+	}
+}
+
+// Names reports whether a problem is about this very queue or its consumer.
+func Names(p problem.Problem, q queues.Queue) bool {
+	if p.Consumer != q.Consumer || p.Database != q.Inbox {
+		return false
+	}
+
+	return p.Queue == q.Label() || p.Queue == "" && p.Consumer != ""
+}
+
+func dependsOn(q queues.Queue, u system.Unknown) bool {
+	if u.Kind == system.TheBroker {
+		return q.Queue != "" // an endpoint has no broker
+	}
+
+	return u.Name == "" || u.Name == q.Inbox
+}
