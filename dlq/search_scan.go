@@ -34,14 +34,15 @@ func (l privateLetters) ScanIDs(ctx context.Context, ids []int64, bodyBytes int,
 func (l *Letters) scan(ctx context.Context, bodyBytes int, visit func(letter.Searchable), where string, args ...any) error {
 	return l.read(ctx, func(q *tx) {
 		q.PreferIndexes()
-		statement := fmt.Sprintf("SELECT id, queue, state, message_key, error_text, %s, envelope, substr(body, 1, %d) "+
-			"FROM sekali_dead_letters%s", q.Time("collected_at"), bodyBytes, where)
+		statement := fmt.Sprintf("SELECT id, queue, state, message_key, error_text, %s, %s, envelope, substr(body, 1, %d) "+
+			"FROM sekali_dead_letters%s", q.Time("collected_at"), q.Time("first_failure"), bodyBytes, where)
 
 		q.Each(func(scan func(...any)) {
 			var s letter.Searchable
 			var key string
 			var envelope []byte
-			scan(&s.ID, &s.Place, &s.State, &key, &s.Error, sqldb.Micros{Into: &s.At}, &envelope, &s.Body)
+			scan(&s.ID, &s.Place, &s.State, &key, &s.Error, sqldb.Micros{Into: &s.At},
+				sqldb.Micros{Into: &s.FirstFailure}, &envelope, &s.Body)
 			if q.Err != nil {
 				return
 			}

@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/trace"
 )
 
-// explainHistory prints what has happened to an order and what waits, in the order of time.
+// explainHistory prints what has happened to an order and what waits, in the order in which its messages first ran.
 func (a *app) explainHistory(e *trace.Explanation) {
 	if len(e.History) == 0 {
 		return

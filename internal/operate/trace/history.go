@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -36,6 +37,16 @@ type Entry struct {
 	Due bool `json:"due,omitempty"`
 	// Row is set for the letters, retries, timers, set-aside messages and calls that an operator can open.
 	Row waiting.Ref `json:"-"`
+}
+
+// placedAt is the entry's time in a history. A message that has failed stands where it first ran, and not where it is due
+// again, which may be after the later messages of its order. It is zero if the message waits for an earlier one.
+func (e Entry) placedAt() time.Time {
+	if e.Due {
+		return cmp.Or(e.firstFailure, e.At)
+	}
+
+	return e.At
 }
 
 // repeats reports whether two searches have found the same thing. Two messages that wait can differ only in their rows.
@@ -215,7 +226,7 @@ func (c candidate) entry(row waiting.Ref) Entry {
 	entry := Entry{Fact: fact, Key: c.Label}
 	switch c.kind {
 	case MatchLetter:
-		entry.Fact = letterFact(c.Place, c.At, dlq.State(c.State), row)
+		entry.Fact = letterFact(c.Place, cmp.Or(c.FirstFailure, c.At), dlq.State(c.State), row)
 		entry.Row = row
 	case MatchRetry:
 		retry := waiting.Retry{Error: wire.MaskReason(c.Error)}
@@ -225,6 +236,7 @@ func (c candidate) entry(row waiting.Ref) Entry {
 			retry.State = waiting.Behind
 		}
 		entry.Text = retryText(retry)
+		entry.firstFailure = c.FirstFailure
 		entry.Due = !c.At.IsZero()
 		entry.Row = row
 	case MatchTimer:
@@ -270,10 +282,10 @@ func (e *Explanation) completeHistory(text string, found []Entry) {
 
 	// A message without a time waits for an earlier one, so it comes last.
 	slices.SortStableFunc(entries, func(a, b Entry) int {
-		if a.At.IsZero() || b.At.IsZero() {
-			return b.At.Compare(a.At)
+		if a.placedAt().IsZero() || b.placedAt().IsZero() {
+			return b.placedAt().Compare(a.placedAt())
 		}
-		return a.At.Compare(b.At)
+		return a.placedAt().Compare(b.placedAt())
 	})
 	e.History = entries
 }
@@ -297,7 +309,7 @@ func (e *Explanation) journeyEntries() (entries []Entry) {
 func (e *Explanation) laneEntries() (entries []Entry) {
 	for _, l := range e.Letters {
 		row := waiting.Ref{Database: l.In, ID: l.ID}
-		fact := letterFact(cmp.Or(l.Consumer, l.Queue), cmp.Or(l.DiedAt, l.CollectedAt), l.State, row)
+		fact := letterFact(cmp.Or(l.Consumer, l.Queue), cmp.Or(l.FirstFailure, l.DiedAt, l.CollectedAt), l.State, row)
 		entries = append(entries, Entry{Fact: fact, Key: l.Key, Type: l.Type(), Row: row})
 	}
 
@@ -312,6 +324,7 @@ func (e *Explanation) laneEntries() (entries []Entry) {
 		fact := Fact{What: string(MatchRetry), Where: cmp.Or(r.Consumer, r.Queue), Text: retryText(r), Database: r.Ref.Database}
 		if r.State != waiting.Behind {
 			fact.At = r.Due
+			fact.firstFailure = r.FirstFailure
 		}
 		entries = append(entries, Entry{Fact: fact, Key: r.Label(), Type: r.Type, Due: !fact.At.IsZero(), Row: r.Ref})
 	}

@@ -50,6 +50,8 @@ type Fact struct {
 	Letter   int64     `json:"letter,omitempty"`
 	// Stuck: it needs an operator.
 	Stuck bool `json:"stuck,omitempty"`
+
+	firstFailure time.Time // of a retry, whose At is when it is due
 }
 
 // Beyond reports whether the journey has other messages than that of the key.
@@ -128,6 +130,7 @@ func (j *Journey) addUnsent(u Unsent) {
 		f.Text = fmt.Sprintf("waits behind %q in lane %q", u.BlockedBy, u.Group)
 	case u.LastError != "" && !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "retry scheduled", u.SendAt
+		f.firstFailure = u.FirstFailure
 	case u.IsReceived():
 		f.What = "timer"
 		f.Text = "stored by its consumer, due to run"

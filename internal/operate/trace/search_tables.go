@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -141,6 +142,7 @@ func (e *Explanation) candidateOf(d waiting.Source, kind MatchKind, r storedRow)
 	c.Label = cmp.Or(key, eventID, msg.UUID)
 	c.Place = outboxrow.Decode(r.topic)
 	c.Names = []letter.Named{{Name: "key", Text: key}, {Name: "event ID", Text: eventID}, {Name: "UUID", Text: msg.UUID}}
+	c.FirstFailure, _ = time.Parse(time.RFC3339Nano, stored.Get(wire.HeaderFirstFailure))
 	c.Error = stored.Get(wire.HeaderLastError)
 	c.Headers = make(map[string]any, len(msg.Metadata))
 	for name, value := range msg.Metadata {

@@ -14,6 +14,8 @@ type Searchable struct {
 	Place string
 	State string
 	At    time.Time
+	// FirstFailure is zero if the message has not failed, or if that time is not known.
+	FirstFailure time.Time
 
 	// Names are the keys, IDs and other short texts that are stored outside the headers.
 	Names   []Named

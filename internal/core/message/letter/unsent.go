@@ -17,6 +17,8 @@ type Unsent struct {
 	// Attempts counts the failed attempts of a retry, and LastError says why the last one failed.
 	Attempts  int    `json:"attempts,omitempty"`
 	LastError string `json:"last_error,omitempty"`
+	// FirstFailure is when the first attempt of a retry failed.
+	FirstFailure time.Time `json:"first_failure,omitzero"`
 	// Aside is its id if it was set aside.
 	Aside int64 `json:"aside,omitempty"`
 	// Withheld: it waits for an operator's decision about a copy of the database.

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -95,6 +96,7 @@ func Relate(key, eventID, topic, metadata string, u *letter.Unsent) bool {
 	causes := wire.LineageOf(header)
 	u.Topic, u.EventID, u.Key, u.Causes = Decode(topic), Decode(eventID), header(RetryKey), causes.String()
 	u.Attempts, _ = strconv.Atoi(header(wire.HeaderAttempt))
+	u.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(wire.HeaderFirstFailure))
 	u.LastError = secret.Mask(header(wire.HeaderLastError))
 	if u.EventID == key || wire.IsKey(u.Key, key) || len(causes.From(key)) > 0 {
 		return true
