@@ -46,3 +46,18 @@ func TestChangesChooseLettersByText(t *testing.T) {
 	d.call("dlq", "park", "--text", "ada@", "--limit", "1", "--why", "x").wants(exitDone, "1 letter parked")
 	d.call("dlq", "redrive", "--text", "ada@", "--accept-unknown", "--why", "x").wants(exitDone, "2 sent", "letter 5 stays")
 }
+
+func TestAnEmptyListNamesAMatchInAnotherState(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.letters(2)
+	d.exec("UPDATE sekali_dead_letters SET body = 'to ada@example.com', message_key = 'paid-7' WHERE id = 2")
+	d.call("dlq", "discard", "2", "--why", "x").wants(exitDone)
+
+	for _, choice := range []string{"list --text ada@", "list --key paid-7", "kinds --key paid-7"} {
+		d.call(words("dlq "+choice)...).wants(exitDone, "Letter 2 matches, but it is discarded: add --state all")
+	}
+	for _, choice := range []string{"--text bob@", "--text exampl --whole-word"} {
+		d.call(words("dlq list "+choice)...).wants(exitDone, "No dead letter matches.").lacks("--state all")
+	}
+}

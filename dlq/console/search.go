@@ -70,6 +70,9 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	words := trace.WordCheck{Text: q.Text, WholeWord: p.Form.Get("whole-word") != ""}
 	words.Sift(ctx, h.system, &p.Page)
 	v.warn(words.Warning("tick “Whole words only”, and search again"))
+	if len(p.Letters) == 0 && p.Next == "" {
+		v.warn(trace.InOtherStates(ctx, h.system, q, words.WholeWord, "choose the state “all”, and search again"))
+	}
 	for _, u := range letters.AddPreviews(ctx, h.system, p.Letters) {
 		p.Unread = system.AppendUnknown(p.Unread, u)
 	}
