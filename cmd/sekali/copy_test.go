@@ -466,9 +466,11 @@ func TestARecoveryWaitsForTheDecisionAboutACopy(t *testing.T) {
 	m.schedule(m.open(), charges, "timer")
 	m.copyDatabase()
 
-	command := []string{"recover", "stock", "--force", "--why", "restored", "--yes", "--wait", "1ms"}
-	m.call("recover", "stock", "--force", "--dry-run").wants(exitDone, "will wait for your decision", "environment --original")
-	m.call(command...).wants(exitLeft, "withhold 1 timer", "environment --original", "environment --discard", "--skip decision")
+	command := []string{"recover", "stock", "--force", "--why", "restored", "--yes"}
+	m.call("recover", "stock", "--force", "--dry-run").wants(exitDone, "needs your decision", "environment --original")
+	m.call(command...).wants(exitLeft, "withhold 1 timer", "environment --original", "environment --discard", "--skip decision").
+		lacks("timed out")
+	m.call(append(command, "--wait", "1ms")...).wants(exitLeft, "timed out")
 	m.call("environment").wants(exitDone, "withhold 1 timer")
 
 	m.decide("--original")

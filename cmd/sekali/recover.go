@@ -28,7 +28,8 @@ before their services start. Its steps:
   drain     waits until ordered consumers have what the service had sent
   counters  raises its sequence numbers above those that consumers have seen
   start     waits until you have started the service
-  decision  waits for "sekali environment" if the database may be a copy
+  decision  waits for "sekali environment" if the database may be a copy; with
+            --yes, it exits with status 3 instead, unless you give --wait
   moves     stops if messages of one of its former queues are missing
   replay    resends the messages that it has lost, while newer messages wait
   retries   waits while its retry queues may have events of the lost period
@@ -107,6 +108,8 @@ func (a *app) recoverCommand() *cobra.Command {
 				return err
 			}
 		}
+
+		config.Unattended = a.flags.yes && !fs.Changed("wait")
 
 		switch err := config.Check(); {
 		case a.flags.in != "":

@@ -39,6 +39,8 @@ type Config struct {
 	Force bool
 	// Wait limits each wait. Defaults to DefaultWait.
 	Wait time.Duration
+	// Unattended says that no operator reads the output, so a missing decision about a copy ends the recovery at once.
+	Unattended bool
 	// Window replays the messages that were sent within this time together. Defaults to 0: only the messages that a
 	// relay published in one batch are replayed together.
 	Window time.Duration

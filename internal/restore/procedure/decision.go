@@ -21,7 +21,7 @@ func awaitDecision(ctx context.Context, s step, in incident) error {
 func announceDecision(ctx context.Context, s step, in incident) error {
 	undecided, err := findUndecided(ctx, in)
 	if undecided != nil {
-		s.printf(Warning, "The step %s will wait for your decision. %s", stepDecision, undecided)
+		s.printf(Warning, "The step %s needs your decision. %s", stepDecision, undecided)
 	}
 
 	return err

@@ -84,7 +84,10 @@ func (o *output) begin(name string, in incident) step {
 	// The step compare also waits for the consumers to catch up.
 	skipsWaits := in.config.skips(name) || name == stepCompare && in.config.skips(stepCatchUp)
 
-	return step{name: name, out: o, skipsWaits: skipsWaits, waitLimit: in.config.waitLimit(), command: in.command}
+	return step{
+		name: name, out: o, command: in.command,
+		skipsWaits: skipsWaits, waitLimit: in.config.waitLimit(), cannotWait: name == stepDecision && in.config.Unattended,
+	}
 }
 
 // step lets the running step print and wait under its name.
@@ -93,6 +96,7 @@ type step struct {
 	out        *output
 	skipsWaits bool
 	waitLimit  time.Duration
+	cannotWait bool // only an operator could end the wait, and there is none
 	command    func(flags ...string) advice.Command
 }
 
@@ -141,7 +145,8 @@ const (
 // context ends the wait, and is returned.
 //
 // If the operator has skipped the step, await polls once, warns with risk if something is pending, and returns nil.
-// After the time of --wait, it prints the pending text as a problem, and returns ErrUnfinished.
+// After the time of --wait, or at once if it cannot wait, it prints the pending text as a problem, and returns
+// ErrUnfinished.
 func (s step) await(ctx context.Context, risk string, poll func(context.Context) (pending advice.Text, err error)) error {
 	sayAt := time.Now().Add(sayFirst)
 	if s.name == stepStart || s.name == stepDecision { // they wait for the operator, who must be told at once
@@ -160,9 +165,12 @@ func (s step) await(ctx context.Context, risk string, poll func(context.Context)
 			s.out.waitSkipped = true
 			s.printf(Warning, "Skipped, so %s. %s", risk, pending)
 			return nil
-		case began.After(deadline):
+		case s.cannotWait || began.After(deadline):
 			s.print(Problem, pending)
 			s.printf(Warning, "If you go on without that, %s: %s", risk, s.command("--skip", s.name))
+			if s.cannotWait {
+				return fmt.Errorf("%w: decide as shown above, and run it again", ErrUnfinished)
+			}
 			return fmt.Errorf("%w: the wait has timed out", ErrUnfinished)
 		case time.Now().After(sayAt):
 			s.print(Waiting, pending)

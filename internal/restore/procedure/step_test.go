@@ -27,6 +27,9 @@ func TestAWaitEndsByItsResultASkipOrATimeout(t *testing.T) {
 		"start speaks at once":     {stepStart, Config{}, time.Second, "waiting: busy", nil},
 		"skipped":                  {stepDrain, skip(stepDrain), time.Hour, "warning: Skipped, so it hurts. busy", nil},
 		"catch-up skips compare":   {stepCompare, skip(stepCatchUp), time.Hour, "warning: Skipped*", nil},
+		"an operator decides":      {stepDecision, Config{}, time.Second, "waiting: busy", nil},
+		"a script cannot decide":   {stepDecision, Config{Unattended: true}, time.Second, timeout + "decision *", ErrUnfinished},
+		"a script starts services": {stepStart, Config{Unattended: true}, time.Second, "waiting: busy", nil},
 		"lost does not skip waits": {stepCompare, skip(stepLost), time.Hour, timeout + "compare *", ErrUnfinished},
 	} {
 		synctest.Test(t, func(t *testing.T) {
