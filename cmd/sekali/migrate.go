@@ -33,6 +33,7 @@ type schemaReport struct {
 	Version  int      `json:"version"`
 	Latest   int      `json:"latest"`
 	Due      []string `json:"due"`
+	Applied  []string `json:"applied,omitempty"`
 	SQL      string   `json:"sql,omitempty"`
 	Files    []string `json:"files,omitempty"`
 }
@@ -192,6 +193,7 @@ func (a *app) migrateDatabases(ctx context.Context, m migration) error {
 				}
 			}
 			r.Version = max(r.Version, r.Latest)
+			r.Applied = r.Due
 			r.Due = []string{}
 		}
 
@@ -276,13 +278,16 @@ func reportOf(o openInbox, series sqldb.Series, states []sqldb.SchemaState) sche
 }
 
 func (a *app) printSchemaReport(r schemaReport) {
-	if len(r.Due) == 0 {
+	switch {
+	case len(r.Due) > 0:
+		a.out.Linef("%s: version %d of %d, due:", r.Database, r.Version, r.Latest)
+	case len(r.Applied) > 0:
+		a.out.Linef("%s: migrated to version %d, and now up to date. Applied:", r.Database, r.Version)
+	default:
 		a.out.Linef("%s: version %d, up to date", r.Database, r.Version)
-		return
 	}
 
-	a.out.Linef("%s: version %d of %d, due:", r.Database, r.Version, r.Latest)
-	for _, step := range r.Due {
+	for _, step := range slices.Concat(r.Due, r.Applied) {
 		a.out.Linef("  %s", step)
 	}
 }

@@ -50,7 +50,8 @@ func TestMigrateShowsPrintsAndAppliesWhatIsDue(t *testing.T) {
 
 	execute("DROP TABLE sekali_turns; DROP TABLE sekali_sent")
 	migrate("", exitLeft, "version 7 of 10, due:\n  create the replay tables\n  create table sekali_turns\n")
-	migrate("--apply", exitDone, "up to date")
+	migrate("--apply", exitDone, "migrated to version 10, and now up to date. Applied:\n  create the replay tables\n")
+	migrate("--apply", exitDone, "version 10, up to date")
 	migrate("", exitDone, "up to date")
 
 	migrate("--apply --print", exitUsage, "only one")
