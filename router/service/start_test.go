@@ -92,7 +92,7 @@ func TestReadyDoesNotWaitForTheEndOfAShutdown(t *testing.T) {
 func TestTheLineOfAStartHasTheIsolationOfEachStore(t *testing.T) {
 	t.Parallel()
 	onEachStore(t, func(t *testing.T, db inbox.Database) {
-		want := `isolation="READ COMMITTED (not declared)"`
+		want := `isolation="READ COMMITTED (default)"`
 		if strings.HasSuffix(t.Name(), "sqlite") {
 			want = "isolation=SERIALIZABLE"
 		} else if strings.HasSuffix(t.Name(), "postgres") {

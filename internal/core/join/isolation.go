@@ -65,9 +65,9 @@ func (r *Rules) IsolationName() string {
 	case r.Isolation.Declared != sql.LevelDefault:
 		return name(r.Isolation.Declared)
 	case r.Words.Dialect == sqldb.Postgres, r.Isolation.Pool == sql.LevelSerializable:
-		return name(max(r.Isolation.Pool, sql.LevelReadCommitted)) + " (not declared)"
+		return name(max(r.Isolation.Pool, sql.LevelReadCommitted)) + " (default)"
 	}
-	return name(sql.LevelReadCommitted) + " (not declared)"
+	return name(sql.LevelReadCommitted) + " (default)"
 }
 
 // Level implements txn.Joined.
