@@ -219,8 +219,8 @@ func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
 	delete(queues, "")
 	for _, name := range sorted(queues) {
 		if t := queues[name]; !traits.Recorded(t).VirtualHosts {
-			k.found(port.NotChecked.String(), "queue", name, advice.Textf("it is on broker %q, and there are "+
-				"checks only for RabbitMQ", t.Broker))
+			k.found(port.NotChecked.String(), "queue", name, advice.Textf("it is on %s, and there are "+
+				"checks only for RabbitMQ", port.Label(t.Broker)))
 			delete(queues, name)
 			n++
 		}

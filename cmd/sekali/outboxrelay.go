@@ -147,7 +147,7 @@ func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) err
 		case inHost:
 			other = "not registered on it"
 		default:
-			other = fmt.Sprintf("on broker %q", name)
+			other = "on " + port.Label(name)
 		}
 	}
 	if other == "" {

@@ -84,6 +84,9 @@ func TestAServiceSendsItsRedrives(t *testing.T) {
 		c.call("explain", "1234").wants(exitDone, "Waits behind dead letter 1", "no such item")
 		c.call("dlq", "list", "--queue", "orders").wants(exitDone, "1234-placed")
 		c.call("dlq", "count", "--fail-over", "5").wants(exitDone)
+		for _, command := range []string{"status", "dlq list", "dlq count", "dlq kinds", "check"} {
+			l.call(words(command)...).lacks("(unnamed)")
+		}
 		c.call("dlq", "show", "1").wants(exitDone, `later messages of "1234" wait behind this letter`).lacks("delivery-secret")
 		l.call("dlq", "redrive", "1", "--dry-run").wants(exitDone, "1 would be sent").lacks("warning")
 

@@ -362,7 +362,7 @@ func cannotGo(ctx context.Context, s *system.System, f dlq.Filter) (warnings []a
 	kinds, err := chosenKinds(ctx, s, f)
 	rest := " of other virtual hosts than " + host + ": not sent: name their broker with --amqp"
 	if slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return ServiceSends(k.Broker) }) {
-		rest = " of other brokers than " + host + ": not sent: redrive them separately, by --queue or --kind"
+		rest = " of other brokers: not sent: redrive them separately, by --queue or --kind"
 	}
 	return append(warnings, advice.Textf("%s%s", advice.Plural(all-here, "letter"), rest)), err
 }

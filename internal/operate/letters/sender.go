@@ -81,8 +81,9 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		return "", notSentf("the brokers %q each have a queue %q: redrive their letters separately, by --kind",
 			brokers, first.Queue)
 	case ServiceSends(first.Broker) && statusOf(first, statuses) == nil:
-		return first.Broker, notSentf("only its service can send to queue %q of broker %q, and no given inbox has its "+
-			"consumer: give that to %s with --inbox, or choose other letters", first.Queue, first.Broker, advice.DLQRedrive)
+		return first.Broker, notSentf("only its service can send to queue %q of %s, and no given inbox has its "+
+			"consumer: give that to %s with --inbox, or choose other letters",
+			first.Queue, port.Label(first.Broker), advice.DLQRedrive)
 	}
 
 	return brokers[0], nil

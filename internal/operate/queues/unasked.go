@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // Undelivered says what to do about messages that a dead letter queue counts, but does not deliver.
@@ -85,7 +86,7 @@ func (b UnaskedBroker) LettersAdvice() advice.Text {
 
 // Advice says what a user of the CLI can do.
 func (b UnaskedBroker) Advice() advice.Text {
-	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
+	what := fmt.Sprintf("%s of %s", advice.Plural(b.Queues, "queue"), port.Label(b.Name))
 	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
 	_, path, named := strings.Cut(b.Name, ":")
 	switch scheme := b.scheme; {

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -200,7 +201,8 @@ func (r *Plan) obstacle() string {
 	case r.config.Queues == nil || r.system.VirtualHost() != r.Broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
 		hasNoQueues := r.Traits.Scheme == "" || traits.Presume(r.Broker).DatabaseQueues // ActiveMQ takes them beside the table
-		if r.Traits.DatabaseQueues && !r.Traits.VirtualHosts && hasNoQueues {
+		onlyInTable := r.Traits.DatabaseQueues && !r.Traits.VirtualHosts && hasNoQueues
+		if onlyInTable || r.Broker == port.Unnamed {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.Broker)

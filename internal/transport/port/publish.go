@@ -4,6 +4,7 @@ package port
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -80,6 +81,16 @@ func SelectedQueues(b broker.Broker, queue, selector string) broker.Publisher {
 
 // Unnamed is stored in the place of an empty Name.
 const Unnamed = "(unnamed)"
+
+// Label returns the words for a broker in a sentence for operators. They cannot connect to a broker without a name,
+// such as the in-process broker.
+func Label(name string) string {
+	if name == Unnamed {
+		return "the service's own broker"
+	}
+
+	return fmt.Sprintf("broker %q", name)
+}
 
 // queues publishes to the queues of another broker than RabbitMQ, or to those in the table.
 type queues struct {

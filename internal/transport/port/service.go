@@ -34,6 +34,6 @@ func (s Service) VirtualHost() string { return s.Broker }
 
 // PublishEach implements broker.Publisher.
 func (s Service) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
-	err := broker.NotSent.Errorf("only a service can publish to broker %q: %w", s.Broker, broker.ErrClosed)
+	err := broker.NotSent.Errorf("only a service can publish to %s: %w", Label(s.Broker), broker.ErrClosed)
 	return slices.Repeat([]error{err}, len(msgs))
 }
