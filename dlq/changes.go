@@ -79,6 +79,7 @@ func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e E
 		senders := l.senders(q)
 		changed, id = 0, a.id
 		var ids []int64
+		var queues []string // of these letters
 		var events []Event
 		for _, letter := range page {
 			is := locked[letter.ID]
@@ -98,6 +99,7 @@ func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e E
 			e.Letter = is.ID
 			if e.State != Waiting {
 				ids = append(ids, is.ID)
+				queues = append(queues, is.Queue)
 			} else if merged := q.wait(is.ID, is.claimIdentity(), []field{{"redrives", 0}}); merged != 0 {
 				e.What, e.State, e.Text = "merged", Resolved, mergedText(merged)
 			}
@@ -109,7 +111,7 @@ func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e E
 		if changed > 0 {
 			id = q.act(a, changed)
 		}
-		return nil
+		return q.endOvertakenRuns(queues)
 	})
 	if err == nil {
 		a.id = id

@@ -163,11 +163,7 @@ func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64
 	if again { // the filter may not match them any more
 		f, end = Filter{Run: r.run.ID, States: []State{Waiting}}, r.newest
 	}
-	for _, age := range []*time.Duration{&f.MinAge, &f.MaxAge} { // they count from the begin of the run
-		if *age > 0 && f.AsOf.IsZero() {
-			*age += r.age + time.Since(r.begun)
-		}
-	}
+	f = f.later(r.age + time.Since(r.begun))
 	where, args := f.where(Waiting, Sending)
 	extra := neighbours
 	if f.Limit > 0 {
@@ -188,6 +184,17 @@ func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64
 	}
 	page, err = r.l.matching(ctx, f, page)
 	return page, last, more, err
+}
+
+// later returns the filter of a run that began so long ago. Its ages count from that moment.
+func (f Filter) later(elapsed time.Duration) Filter {
+	for _, age := range []*time.Duration{&f.MinAge, &f.MaxAge} {
+		if *age > 0 && f.AsOf.IsZero() {
+			*age += elapsed
+		}
+	}
+
+	return f
 }
 
 // batchSize is, with a rate, what a quarter of a second allows.
@@ -394,6 +401,9 @@ func (r *runner) end(ctx context.Context, cause error) error {
 			return r.save(q)
 		}
 		q.Exec("DELETE FROM sekali_run_leases WHERE run_id = ?", r.run.ID)
+		if err := q.endOvertakenRuns(r.run.Queues); err != nil {
+			return err
+		}
 		r.run.count(q)
 		return r.save(q)
 	})
