@@ -69,17 +69,24 @@ func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []driver.
 
 // actions reads lines of the audit log. where is the rest of the SELECT.
 func (q *tx) actions(where string, args ...any) (all []driver.Action) {
+	var counts []int64
 	q.Each(func(scan func(...any)) {
 		var a driver.Action
 		var letters int64
 		scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
 		a.Detail = secret.Mask(a.Detail)
-		if letters > 0 {
-			a.Detail = advice.Plural(letters, "letter") + ": " + a.Detail
-		}
 		all = append(all, a)
+		counts = append(counts, letters)
 	}, "SELECT "+q.Time("at")+", who, why, action, letters, detail FROM sekali_letter_actions"+where, args...)
+
 	q.nameKinds(all)
+	q.nameLetters(all)
+	q.countRuns(all)
+	for i, letters := range counts {
+		if letters > 0 {
+			all[i].Detail = advice.Plural(letters, "letter") + ": " + all[i].Detail
+		}
+	}
 
 	return all
 }
