@@ -223,7 +223,7 @@ func (d *death) assign(all []registered) {
 	}
 
 	if d.Error != "" { // Cause parses the body, and a letter that the broker has given up has no error
-		d.Shape = errorkind.Cause(d.Error, d.Key, m.Body)
+		d.Shape = shapeOf(d.Error, d.Key, m.Body)
 	}
 	d.Kind = d.kind()
 	d.identity = d.identify()

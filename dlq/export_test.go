@@ -10,3 +10,6 @@ type Selection = selection
 
 // Query is the argument of Search.
 type Query = searchQuery
+
+// KindOf returns the kind for a letter's queue, reason and shape.
+func KindOf(l *Letter) string { return l.kind() }

@@ -15,8 +15,8 @@ import (
 
 // Kind is a group of letters that died alike: they have one queue, reason and cause, as far as the error shows. HTTP
 // statuses, error codes, the place of a panic, and table and constraint names count. IDs, other numbers, email addresses,
-// URL paths, quoted values, the strings of a JSON body, and the name after "no such item" or "unknown item" are ignored. A
-// stored letter keeps its kind after an upgrade.
+// URL paths, quoted values, the strings of a JSON body, the name after "no such item" or "unknown item", and the number of
+// attempts are ignored. A stored letter keeps its kind after an upgrade.
 type Kind struct {
 	// ID for Filter.Kind.
 	ID string `json:"kind"`

@@ -106,6 +106,8 @@ type Letter struct {
 	// FirstError is the error of its first attempt, also before any redrive, if that has another cause than Error. Get
 	// reads it.
 	FirstError string `json:"first_error,omitempty"`
+	// OtherError is the earliest error between those two with yet another cause, such as B after A, B and A. Get reads it.
+	OtherError string `json:"other_error,omitempty"`
 	// Kind is the group of letters that died alike, see Kinds.
 	Kind string `json:"kind"`
 	// Shape is the error without ids and numbers.

@@ -52,7 +52,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			return
 		}
 		l.Message.Body = body
-		l.readFirstError()
+		l.readEarlierErrors()
 		if p == withBody {
 			envelopes[l] = envelope
 		}

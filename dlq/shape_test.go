@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -109,5 +111,77 @@ func TestALetterKeepsItsFirstErrorThroughRedrives(t *testing.T) {
 	alike := map[string]any{wire.HeaderReason: "gave up after 3 attempts: no answer in 31s", wire.HeaderFirstError: "no answer in 30s"}
 	if l := r.get(r.store(r.died("alike", "x", alike)).ID); l.FirstError != "" {
 		t.Errorf("one cause is shown twice: %q", l.FirstError)
+	}
+}
+
+// failAgain redrives a letter, which then dies with this reason.
+func (r *rig) failAgain(l *dlq.Letter, reason string) *dlq.Letter {
+	r.Helper()
+	r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{l.ID}}, Rate: -1})
+	r.store(r.died(l.Key, "x", map[string]any{
+		wire.HeaderRedrive: r.pub.take()[0].Metadata[wire.HeaderRedrive], wire.HeaderReason: reason,
+	}))
+
+	return r.get(l.ID)
+}
+
+func TestALetterShowsAnErrorBetweenTwoEqualOnes(t *testing.T) {
+	t.Parallel()
+	const booked, away = "the courier may have booked it", "the courier is unavailable"
+	r := newRig(t, databases[3], dlq.Config{})
+
+	retried := r.get(r.store(r.died("retried", "x", map[string]any{wire.HeaderReason: away, wire.HeaderOtherError: booked})).ID)
+	redriven := r.failAgain(r.store(r.died("redriven", "x", map[string]any{wire.HeaderReason: away})), booked)
+	if redriven.FirstError != away || redriven.OtherError != "" {
+		t.Errorf("after two errors, the first is %q and the other %q", redriven.FirstError, redriven.OtherError)
+	}
+
+	for _, l := range []*dlq.Letter{retried, r.failAgain(retried, away), r.failAgain(redriven, away), r.failAgain(redriven, away)} {
+		if l.FirstError != "" || l.OtherError != booked {
+			t.Errorf("%s: the first error is %q, the other %q", l.Key, l.FirstError, l.OtherError)
+		}
+	}
+}
+
+func TestTheAttemptsOfALetterDoNotChangeItsKind(t *testing.T) {
+	t.Parallel()
+	const cause = "the courier is unavailable"
+	r := newRig(t, databases[3], dlq.Config{})
+	die := func(key, reason string) *dlq.Letter {
+		return r.store(r.died(key, "x", map[string]any{wire.HeaderReason: reason}))
+	}
+
+	first := die("k-1", "gave up after 12 attempts: "+cause)
+	for _, l := range []*dlq.Letter{
+		die("k-2", "gave up after 1 attempt: "+cause),
+		die("k-3", "gave up after 12 attempts"+errortext.BlockedLane+": "+cause),
+		r.failAgain(first, cause),
+	} {
+		if l.Kind != first.Kind {
+			t.Errorf("%q has a kind of its own", l.Error)
+		}
+	}
+	if r.failAgain(first, "no such street").Kind == first.Kind {
+		t.Error("another cause has kept the kind")
+	}
+}
+
+func TestAStoredKindWithAttemptsIsNotSplit(t *testing.T) {
+	t.Parallel()
+	const cause = "no such street Elm"
+	const reason = "gave up after 12 attempts: " + cause
+	r := newRig(t, databases[3], dlq.Config{})
+
+	// Earlier releases kept the attempts in the shape.
+	stored := r.store(r.died("k-1", "x", map[string]any{wire.HeaderReason: reason}))
+	stored.Shape = errorkind.Cause(reason, stored.Key, nil)
+	stored.Kind = dlq.KindOf(stored)
+	_, err := r.db.Exec("UPDATE sekali_dead_letters SET shape = ?, kind = ?", stored.Shape, stored.Kind)
+	r.must(err)
+
+	for _, l := range []*dlq.Letter{r.store(r.died("k-2", "x", map[string]any{wire.HeaderReason: reason})), r.failAgain(stored, cause)} {
+		if l.Kind != stored.Kind {
+			t.Errorf("%s has left the stored kind, with the shape %q", l.Key, l.Shape)
+		}
 	}
 }

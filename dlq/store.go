@@ -220,7 +220,8 @@ func (q *tx) back(d *death) bool {
 		q.update(l.ID, []field{{"virtual_host", d.VirtualHost}, {"queue", d.Queue}})
 	}
 	d.FirstFailure = l.failedSince()
-	q.keepFirstError(d, l)
+	d.keepKind(l)
+	q.keepEarlierErrors(d, l)
 	e := Event{Letter: l.ID, What: "back", State: Waiting, Run: l.Run, Text: d.Error}
 	if merged := q.wait(l.ID, d.claimIdentity(), append(d.facts(), field{"consumer_name", d.Consumer}, field{"seen", l.Seen + 1}, field{"redrives", l.Redrives})); merged != 0 {
 		q.seen(merged, d)

@@ -175,7 +175,7 @@ func (a *app) show(letter letterOut, events []dlq.Event, move *dlq.Move, source,
 			diedLabel, diedIn, "Moved to", movedTo, "Collected from", source,
 			"Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
 			"Reason", letters.Reason(l.Reason),
-			"Error", advice.Read(l.Error), "First error", advice.Read(l.FirstError),
+			"Error", advice.Read(l.Error), "First error", advice.Read(l.FirstError), "Other error", advice.Read(l.OtherError),
 			"Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Unprocessed at", moment(l.ClaimedAt),
 			"Collected at", moment(l.CollectedAt), "Copies seen", number(l.Seen), "Redrives", strconv.Itoa(l.Redrives), "Last redrive", l.Run,
@@ -321,4 +321,6 @@ func verdict(l *dlq.Letter, j dlq.Judgement, more string) advice.Text {
 }
 
 // errorHeaders hold the text of an error, which can suggest a command.
-var errorHeaders = []string{wire.HeaderFirstError, wire.HeaderLastError, wire.HeaderReason, wire.PoisonReason}
+var errorHeaders = []string{
+	wire.HeaderFirstError, wire.HeaderOtherError, wire.HeaderLastError, wire.HeaderReason, wire.PoisonReason,
+}

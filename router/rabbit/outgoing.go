@@ -95,6 +95,7 @@ func (o *outgoing) lighter(step int) (lighter outgoing, ok bool) {
 		delete(p.Headers, wire.HeaderHistory)
 		delete(p.Headers, wire.HeaderLastError)
 		delete(p.Headers, wire.HeaderFirstError)
+		delete(p.Headers, wire.HeaderOtherError)
 	} else if !dropLargest(p.Headers) {
 		return *o, false
 	}

@@ -116,6 +116,7 @@ func (s *Settler) store(ctx context.Context, m Message, counts wire.Facts) (stor
 		f.Attempts, f.Waits, f.FirstFailure = counts.Attempts, counts.Waits, counts.FirstFailure
 		f.Unspent = counts.Unspent
 		f.FirstError = counts.FirstError
+		f.OtherError = counts.OtherError
 	}
 	err := deferrable.Defer(context.WithoutCancel(ctx), f)
 	if err != nil {

@@ -65,8 +65,11 @@ const BlockedLane = ", while later messages of its lane waited (if it needs one 
 
 var gaveUp = regexp.MustCompile(`^gave up after [^:]+: `)
 
-// OfHandler returns the failure as the handler has returned it: WithoutClaim, and without "gave up after".
-func (f Failure) OfHandler() string { return gaveUp.ReplaceAllString(f.WithoutClaim(), "") }
+// WithoutAttempts returns the failure without "gave up after", which says how often a message ran, and not why it failed.
+func (f Failure) WithoutAttempts() string { return gaveUp.ReplaceAllString(string(f), "") }
+
+// OfHandler returns the failure as the handler has returned it: WithoutClaim, and WithoutAttempts.
+func (f Failure) OfHandler() string { return Failure(f.WithoutClaim()).WithoutAttempts() }
 
 // Headline returns the first line of OfHandler.
 func (f Failure) Headline() string {

@@ -8,6 +8,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // Facts are what a consumer knows about a message that it makes a delayed retry or a dead letter.
@@ -41,6 +44,9 @@ type Facts struct {
 	ClaimedAt time.Time
 	// FirstError says why the first attempt failed. It may say more than the last one, such as that a request was sent.
 	FirstError string
+	// OtherError is the earliest error of an attempt with another cause than FirstError. After the errors A, B and A,
+	// neither the first nor the last one shows B.
+	OtherError string
 	// LastError says why a retry is necessary. Nil for a dead letter.
 	LastError error
 	// Reason why the message is a dead letter. Nil for a retry, which has none of the
@@ -60,6 +66,7 @@ func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
 		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent, HeaderFirstError, HeaderPendingSince, HeaderPendingUntil, HeaderPendingDue,
+		HeaderOtherError,
 	} {
 		delete(headers, name)
 	}
@@ -76,6 +83,9 @@ func (f Facts) Write(headers map[string]string) {
 	}
 	if last := Reason(cmp.Or(f.Reason, f.LastError)); !strings.Contains(last, f.FirstError) {
 		headers[HeaderFirstError] = FirstError(f.FirstError)
+	}
+	if !strings.Contains(Reason(f.Reason), f.OtherError) {
+		headers[HeaderOtherError] = FirstError(f.OtherError)
 	}
 	headers[HeaderQueue], headers[HeaderExchange], headers[HeaderRoutingKey] = f.Queue, f.Exchange, f.RoutingKey
 	if f.Reason == nil {
@@ -96,11 +106,24 @@ func (f Facts) Write(headers map[string]string) {
 	set(headers, HeaderFingerprint, hex.EncodeToString(f.Fingerprint))
 }
 
-// NoteError takes the error of a failed attempt, and keeps it if it is the first.
+// NoteError takes the error of a failed attempt, and keeps it if it is the first, or the first with another cause.
 func (f *Facts) NoteError(err error) {
-	if f.FirstError == "" {
+	switch {
+	case f.FirstError == "":
 		f.FirstError = Reason(err)
+	case f.OtherError == "" && !SameCause(f.FirstError, Reason(err)):
+		f.OtherError = Reason(err)
 	}
+}
+
+// SameCause reports whether two errors of one message differ at most in numbers and other data. The earlier one may be
+// cut, as in a header.
+func SameCause(earlier, later string) bool {
+	cause := func(text string) string {
+		return errorkind.Cause(FirstError(errortext.Failure(text).OfHandler()), "", nil)
+	}
+
+	return strings.Contains(later, earlier) || FirstError(later) == earlier || cause(earlier) == cause(later)
 }
 
 func set(headers map[string]string, name, value string) {
@@ -125,9 +148,9 @@ type HeaderReader interface {
 }
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// Unspent, FirstFailure, FirstError, ClaimedAt, AwaitsRelease, Pending and Redriven. A message with a reason is a dead letter that
-// someone has requeued by other means. It starts again with no attempts, or its old ones would make it a
-// dead letter at once.
+// Unspent, FirstFailure, FirstError, OtherError, ClaimedAt, AwaitsRelease, Pending and Redriven. A message with a reason is
+// a dead letter that someone has requeued by other means. It starts again with no attempts, or its old ones would
+// make it a dead letter at once.
 func Before(m HeaderReader) (f Facts) {
 	f.Redriven = header(m, HeaderRedrive) != ""
 	attempts, dead := header(m, HeaderAttempt), header(m, HeaderReason) != ""
@@ -139,6 +162,7 @@ func Before(m HeaderReader) (f Facts) {
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
 	if f.Attempts > 0 { // the error of a wait is no attempt's
 		f.FirstError = cmp.Or(header(m, HeaderFirstError), header(m, HeaderLastError))
+		f.OtherError = header(m, HeaderOtherError)
 	}
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	f.AwaitsRelease, _ = time.Parse(time.RFC3339Nano, header(m, HeaderAwaitsRelease))

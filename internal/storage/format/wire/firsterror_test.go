@@ -17,13 +17,16 @@ func (h textHeaders) Header(name string) (any, bool) {
 
 func TestTheFirstErrorOutlastsRetryQueues(t *testing.T) {
 	for _, c := range []struct {
-		runs []string // "wait" is no attempt
-		want string
+		runs        []string // "wait" is no attempt
+		want, other string
 	}{
-		{[]string{"away", "away", "away"}, ""},
-		{[]string{"booked", "away", "refused"}, "booked"},
-		{[]string{"booked", "booked", "wait", "away"}, "booked"},
-		{[]string{"wait", "booked", "away"}, "booked"},
+		{[]string{"away", "away", "away"}, "", ""},
+		{[]string{"away", "booked", "away"}, "", "booked"},
+		{[]string{"away", "wait", "away"}, "", ""},
+		{[]string{"away for 3s", "away for 4s", "booked", "refused", "away for 3s"}, "", "booked"},
+		{[]string{"booked", "away", "refused"}, "booked", "away"},
+		{[]string{"booked", "booked", "wait", "away"}, "booked", ""},
+		{[]string{"wait", "booked", "away"}, "booked", ""},
 	} {
 		headers := textHeaders{}
 		for i, text := range c.runs {
@@ -42,6 +45,9 @@ func TestTheFirstErrorOutlastsRetryQueues(t *testing.T) {
 
 		if got := headers[wire.HeaderFirstError]; got != c.want {
 			t.Errorf("%q: the first error is %q, want %q", c.runs, got, c.want)
+		}
+		if got := headers[wire.HeaderOtherError]; got != c.other {
+			t.Errorf("%q: the other error is %q, want %q", c.runs, got, c.other)
 		}
 	}
 }

@@ -41,6 +41,8 @@ const (
 	// HeaderFirstError says why the first attempt failed, in at most MaxChainHeader bytes. It is absent if HeaderLastError
 	// or HeaderReason has the same error.
 	HeaderFirstError = Prefix + "first-error"
+	// HeaderOtherError is the earliest error with another cause than the first, in at most MaxChainHeader bytes.
+	HeaderOtherError = Prefix + "other-error"
 	// HeaderReason says why the message is a dead letter, see Reason.
 	HeaderReason = Prefix + "reason"
 

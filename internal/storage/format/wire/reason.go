@@ -27,7 +27,7 @@ func Reason(err error) string {
 	return cut(strings.ReplaceAll(s, "\x00", "\uFFFD"), MaxReason)
 }
 
-// FirstError returns the value of HeaderFirstError for a result of Reason.
+// FirstError returns the value of HeaderFirstError or HeaderOtherError for a result of Reason.
 func FirstError(reason string) string { return cut(reason, MaxChainHeader) }
 
 // placePattern matches a PlaceSuffix without its leading space.
