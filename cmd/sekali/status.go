@@ -33,8 +33,8 @@ to do next. It also shows outboxes, ordering gaps and uncertain calls. If
 producers keep sent messages (KeepSent), it checks that the latest ones arrived. It counts the dead
 letters of --db and of all inboxes.
 
-WAITING counts the messages in the broker (on Kafka, the lag), and those in the
-database that are due, or wait behind an earlier message of their lane. Without the broker's URL, WAITING is the latest
+WAITING counts the messages in the broker (on Kafka, the lag), the unacknowledged ones that
+instances report every 10 s, and those in the database that are due, or wait behind an earlier message of their lane. Without the broker's URL, WAITING is the latest
 count of a running service, and RETRYING on RabbitMQ is not known:
 give --broker, or set SEKALI_BROKER_URL. "37+" means at least 37, "?" means not
 known, and "n/a" is a backlog that only the broker's own tools show. The last line

@@ -108,7 +108,7 @@ func waitingCell(h health.Health, q queues.Queue) string {
 	n, complete := q.Waiting()
 	sampled := q.Backlog.Current && !queues.TraitsOf(q.Status).OpaquePubSubs // Waiting has an application's sample
 	if q.Broker == nil && sampled && !h.Lacks(system.TheBroker, "") {        // the sample may precede the outage
-		n = max(n, q.Backlog.Waiting+q.Retries.Behind) // a service's count has the rows that are due
+		n = max(n, q.Unacked().AddTo(q.Backlog.Waiting)+q.Retries.Behind) // a service's count has the rows that are due
 		complete = q.Stored.Counted()
 	}
 	invisible := queues.TraitsOf(q.Status).OpaquePubSubs && q.Stored.Counted() && !h.Lacks(system.TheBroker, "")
@@ -119,7 +119,7 @@ func waitingCell(h health.Health, q queues.Queue) string {
 		return "?"
 	}
 
-	return atLeastCount(n, !complete || q.HoldsPrefetched())
+	return atLeastCount(n, !complete || q.Unacked().Partial)
 }
 
 func cellsOf(h health.Health, q queues.Queue) []any {
@@ -175,13 +175,15 @@ type queueOut struct {
 	Backlog    *int64            `json:"backlog,omitempty"` // in the broker and in the table; nil if it is not known
 	StoredAge  float64           `json:"stored_age_seconds,omitempty"`
 	HandBack   *queues.HandBack  `json:"hand_back,omitempty"`
-	Prefetched bool              `json:"holds_prefetched,omitempty"` // Backlog may leave messages out
+	Prefetched bool              `json:"holds_prefetched,omitempty"`
+	Partial    bool              `json:"backlog_partial,omitempty"` // Backlog and Delay are lower bounds
 }
 
 func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{
 		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
 		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(), q.HandBack, q.HoldsPrefetched(),
+		q.Unacked().Partial,
 	}
 	if n, complete := q.Waiting(); complete {
 		out.Backlog = &n
@@ -282,7 +284,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	case s.Delay.Behind && !s.Untouched:
 		table.Notef("It is %s", s.DelayAdvice())
 	case s.Delay.Known && s.Delay.Value >= time.Minute:
-		table.Notef("A new message waits for about %s.", s.Delay.String())
+		table.Notef("A new message waits for %s.", s.Delay.Approximately())
 	}
 	if s.Observes && !s.Retired() {
 		table.Notef("It is in observe mode, so duplicates take effect again. To skip them:")

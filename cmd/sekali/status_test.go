@@ -28,8 +28,8 @@ func TestStatusHasTheFactsOfTheOverview(t *testing.T) {
 	s.fill("$Q.retry.1h", 20)
 
 	s.terminal = true
-	r := s.run("status").wants(exitDone, "Service sekali (inbox stock)", long+"east running 0 0 0 0 0 0", long+"west running",
-		s.name("$Q running 0 20 0"), "Waiting for a retry: 20 messages, since 20", "Error (20 times): no such item")
+	r := s.run("status").wants(exitDone, "Service sekali (inbox stock)", long+"east running 0+ 0 0 0 0 0", long+"west running",
+		s.name("$Q running 0+ 20 0"), "Waiting for a retry: 20 messages, since 20", "Error (20 times): no such item")
 	for line := range strings.Lines(r.out) {
 		isRow := strings.HasPrefix(line, "QUEUE") || strings.Contains(line, "  running  ")
 		if !isRow && utf8.RuneCountInString(line) > 81 {

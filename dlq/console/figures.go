@@ -41,7 +41,7 @@ func (l *longestDelay) add(d queues.Delay) {
 	if d.Known && d.Value >= l.longest.Value {
 		l.longest = d
 	}
-	l.Behind, l.partly = l.Behind || d.Behind, l.partly || !d.Known
+	l.Behind, l.partly = l.Behind || d.Behind, l.partly || !d.Known || d.Partial
 }
 
 // Unknown reports that no delay is known.
@@ -153,7 +153,8 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 		asked[q.Queue] = true
 		f.Retrying.add(float64(q.Retries.Count), q.Retries.Known)
 		waiting, counted := q.Waiting()
-		f.Backlog.add(float64(waiting), counted && (len(q.SilentHolders) == 0 || !q.HoldsPrefetched()))
+		f.Backlog.add(float64(waiting), counted)
+		f.Backlog.partly = f.Backlog.partly || q.Unacked().Partial
 	}
 
 	f.Instances.N, f.Dead.some = float64(len(instances)), f.Dead.some || f.Dead.N > 0

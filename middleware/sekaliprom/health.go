@@ -21,11 +21,11 @@ import (
 //     unseen.
 //   - A series of sekali_problems ends with its problem. The label part names the server that is unreachable, or the
 //     background job that fails.
-//   - sekali_queue_waiting is the metric for an autoscaler. It adds to the queue's depth the messages in the table
-//     sekali_queued that are due, or wait behind an earlier message of their lane. From 50,000 rows on, that table is summed
-//     up only every 30 s.
-//   - sekali_queue_delay_seconds is the wait of the oldest of those stored messages, if that is longer than a new message's
-//     wait.
+//   - sekali_queue_waiting is the metric for an autoscaler. It adds to the queue's depth the unacknowledged messages that
+//     instances report every 10 s, and the messages in the table sekali_queued that are due, or wait behind an earlier
+//     message of their lane. From 50,000 rows on, that table is summed up only every 30 s.
+//   - sekali_queue_delay_seconds is the wait of the oldest prefetched or stored message, if that is longer than a new
+//     message's wait. While a client of the queue sends no report, both metrics are lower bounds, and are absent instead of 0.
 //   - sekali_queue_dead_letters has the state "collected" for letters in a table, and "uncollected" for letters in the
 //     broker. A shared dead letter queue is counted for its first consumer. A letter's age counts from its first failure.
 //   - sekali_queue_messages_per_second has the outcomes "processed" and "duplicate" for messages, and "failed" for attempts.

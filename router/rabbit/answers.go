@@ -31,6 +31,8 @@ type answers struct {
 	held    bool // nothing is sent, see hold
 
 	inherited uint64 // tags up to this one may belong to an earlier consumer
+
+	arrivals map[uint64]time.Time // of the deliveries that have no answer, also if they were not taken yet
 }
 
 // answer settles one delivery.
@@ -74,6 +76,7 @@ func (s *answers) settle(a answer, late *atomic.Int64) {
 		return
 	}
 	s.open = slices.Delete(s.open, i, i+1)
+	delete(s.arrivals, a.tag)
 	s.ready = append(s.ready, a)
 
 	if due := s.urgency(a); due != dueNone {

@@ -13,12 +13,13 @@ import (
 )
 
 // spool passes deliveries on until the session's channel closes. Their bodies stay within the limit only while the
-// receiver takes one at a time.
-func (s *subscription) spool(ses *session, deliveries <-chan amqp.Delivery) <-chan amqp.Delivery {
+// receiver takes one at a time. arrived may be nil.
+func (s *subscription) spool(ses *session, deliveries <-chan amqp.Delivery, arrived func(*amqp.Delivery)) <-chan amqp.Delivery {
 	spool := memory.Spool[amqp.Delivery]{
-		Body:   func(d *amqp.Delivery) *[]byte { return &d.Body },
-		Drop:   func(amqp.Delivery) {}, // closing the channel returns it
-		Logger: s.log,
+		Body:    func(d *amqp.Delivery) *[]byte { return &d.Body },
+		Drop:    func(amqp.Delivery) {}, // closing the channel returns it
+		Arrived: arrived,
+		Logger:  s.log,
 	}
 
 	return spool.Start(ses.open, deliveries)
@@ -28,7 +29,7 @@ func (s *subscription) spool(ses *session, deliveries <-chan amqp.Delivery) <-ch
 func (s *subscription) gather(ses *session, sequences ...iter.Seq[amqp.Delivery]) <-chan amqp.Delivery {
 	in := make(chan amqp.Delivery)
 	defer close(in)
-	gathered := s.spool(ses, in)
+	gathered := s.spool(ses, in, nil)
 	for _, deliveries := range sequences {
 		for d := range deliveries {
 			select {

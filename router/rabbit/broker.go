@@ -35,6 +35,7 @@ var (
 	_ port.Unbinder         = (*transport)(nil)
 	_ port.KeyLaner         = (*transport)(nil)
 	_ port.SoleReaderFinder = (*transport)(nil)
+	_ port.UncountedLister  = (*transport)(nil)
 	_ port.WireFormer       = (*transport)(nil)
 )
 

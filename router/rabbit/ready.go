@@ -41,7 +41,7 @@ func (c *Connection) Ready() error {
 // showConnection lets a service that subscribes with ctx report a lost broker, and stop the subscription.
 func (s *Subscriber) showConnection(ctx context.Context, sub *subscription) {
 	if call := hosted.CallOf(ctx); call != nil {
-		call.AddConnection(s.conn.consume.isLost, sub.stop)
+		call.AddConnection(s.conn.consume.isLost, sub.stop, sub.unacked)
 	}
 }
 

@@ -86,6 +86,8 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		go ses.end()
 		return nil, s.explain(errStream)
 	}
+	s.latest.Store(ses)
+
 	return ses, nil
 }
 
@@ -138,7 +140,7 @@ func (s *subscription) startConsumer(
 	if err != nil {
 		return "", nil, err
 	}
-	return tag, s.spool(ses, deliveries), nil
+	return tag, s.spool(ses, deliveries, ses.noteArrival), nil
 }
 
 // widen ends the careful start, and replaces the consumer, see carefulStart and sizeFit.

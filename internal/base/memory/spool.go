@@ -30,8 +30,10 @@ type Spool[T any] struct {
 	// Body returns the only reference to the body of a message.
 	Body func(msg *T) *[]byte
 	// Drop gets the messages that the spool has taken, but will not pass on. They may lack their bodies.
-	Drop   func(msg T)
-	Logger *slog.Logger
+	Drop func(msg T)
+	// Arrived sees each message as soon as the spool has it. It may be nil.
+	Arrived func(msg *T)
+	Logger  *slog.Logger
 }
 
 // Start takes each message from in as soon as it comes, and passes it on in the same order. The result is closed after
@@ -116,6 +118,9 @@ func (s *spooling[T]) pass(ctx context.Context, in <-chan T, out chan<- T) error
 func (s *spooling[T]) add(msg T) {
 	s.waiting = append(s.waiting, spooled[T]{msg: msg})
 	last := &s.waiting[len(s.waiting)-1]
+	if s.Arrived != nil {
+		s.Arrived(&last.msg)
+	}
 	body := s.Body(&last.msg)
 
 	if s.account.takeWithin(spoolLimit, len(*body)) {

@@ -23,19 +23,51 @@ const (
 	longestDelay = 365 * 24 * time.Hour
 )
 
-// judgeDelay sets how long a new message would wait: the depth of the queue over the rate of its consumer.
+// judgeDelay sets the delay of a queue. The messages that instances have prefetched wait like those in the broker, but
+// running messages do not wait at all.
 func judgeDelay(q *queues.Queue, p past) {
-	d := &q.Delay
-	d.Limit, d.Waiting = cmp.Or(q.Backlog.MaxDelay, DefaultMaxDelay), q.Backlog.Waiting
-	if q.Broker != nil {
-		d.Waiting = int64(q.Broker.Waiting)
+	unacked := q.Unacked()
+	if arrived := p.now.Add(-unacked.Age); unacked.Waiting > 0 && (q.Backlog.Since.IsZero() || arrived.Before(q.Backlog.Since)) {
+		q.Backlog.Since = arrived
 	}
-	if d.Known = q.State == dlq.Runs && (q.Broker != nil || q.Backlog.Current); !d.Known || d.Waiting == 0 {
+
+	judgeDelaySince(q, p, unacked)
+}
+
+// judgeDelaySince judges a backlog that began at Backlog.Since. The delay is the estimate for a new message, or else the
+// age of the oldest prefetched one: a slow lane hardly shows in the rate while other lanes are fast.
+func judgeDelaySince(q *queues.Queue, p past, unacked queues.Unacked) {
+	depth := q.Backlog.Waiting
+	if q.Broker != nil {
+		depth = int64(q.Broker.Waiting)
+	}
+	hasDepth := q.Broker != nil || q.Backlog.Current
+	unacked.Count = unacked.Waiting
+
+	q.Delay = queues.Delay{
+		Known:   q.State == dlq.Runs && (hasDepth || unacked.Waiting > 0),
+		Limit:   cmp.Or(q.Backlog.MaxDelay, DefaultMaxDelay),
+		Waiting: unacked.AddTo(depth),
+		Partial: unacked.Partial || !hasDepth,
+	}
+	d := &q.Delay
+	if !d.Known || d.Waiting == 0 {
 		return
 	}
 
+	estimateDelay(q, p)
+	if unacked.Waiting > 0 {
+		age := min(unacked.Age, p.now.Sub(q.Backlog.Since))
+		d.Value = max(d.Value, age)
+		d.Behind = d.Behind || d.Limit > 0 && age > d.Limit
+	}
+}
+
+// estimateDelay sets how long a new message would wait: the waiting messages over the rate of their consumer.
+func estimateDelay(q *queues.Queue, p past) {
+	d := &q.Delay
 	since := q.Backlog.Since
-	if q.Backlog.Current && (since.IsZero() || p.now.Sub(since) < measuredAfter) {
+	if isNew := since.IsZero() && q.Backlog.Current || p.now.Sub(since) < measuredAfter; isNew {
 		d.Value = p.now.Sub(cmp.Or(since, p.now)) // the oldest message is hardly older
 		return
 	}
@@ -58,8 +90,7 @@ func discountPause(q *queues.Queue, p past, actions []driver.Action) {
 	for _, a := range actions {
 		if a.Action == audit.ActionResume && a.Consumer == q.Consumer && a.At.After(q.Backlog.Since) {
 			q.Backlog.Since = a.At
-			q.Delay = queues.Delay{}
-			judgeDelay(q, p)
+			judgeDelaySince(q, p, q.Unacked())
 		}
 	}
 }

@@ -247,7 +247,8 @@ func judge(q *queues.Queue, p past, span history.Span) {
 			q.Since = time.Time{}
 		}
 	}
-	q.Idle = q.State == dlq.Runs && q.Delay.Waiting > 0 && q.Delay.Limit > 0 && stalls == 0 &&
+	untaken := q.Delay.Waiting > q.Unacked().Waiting
+	q.Idle = q.State == dlq.Runs && untaken && q.Delay.Limit > 0 && stalls == 0 &&
 		len(p.since(RecentWindow)) == 0 && !slices.ContainsFunc(q.Instances, func(in queues.Instance) bool { return in.Unrecorded })
 }
 

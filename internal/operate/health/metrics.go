@@ -83,7 +83,8 @@ func (m *metrics) addQueue(q queues.Queue) {
 	if q.Consumer != "" {
 		add(gauges.QueueInstances, float64(q.Processes))
 	}
-	if waiting, complete := q.Waiting(); complete && (waiting > 0 || q.Broker == nil || !q.Broker.Missing) {
+	mayBeEmpty := !q.Unacked().Partial && (q.Broker == nil || !q.Broker.Missing)
+	if waiting, complete := q.Waiting(); complete && (waiting > 0 || mayBeEmpty) {
 		add(gauges.Waiting, float64(waiting))
 	}
 	if q.Retries.Known {
@@ -92,7 +93,7 @@ func (m *metrics) addQueue(q queues.Queue) {
 	if q.History != nil {
 		m.addRate(gauges.Rate, q.Rate, q.Inbox, q.Service, q.Consumer, m.queue(q.Consumer, q.Label()))
 	}
-	if q.Delay.Known {
+	if q.Delay.Known && (q.Delay.Value > 0 || !q.Delay.Partial) {
 		add(gauges.Delay, q.Delay.Value.Round(time.Second).Seconds())
 	}
 

@@ -83,19 +83,23 @@ func (q Queue) ID() wire.QueueID { return wire.ParseQueueID(q.Queue) }
 // TraitsOf returns the traits of a queue's transport.
 func TraitsOf(s dlq.Status) traits.Set { return traits.Decode(s.BrokerName, s.Traits) }
 
-// Delay is how long a new message would wait in a queue, or how long a stored message has waited if that is longer.
+// Delay is how long a new message would wait in a queue, or how long a stored or prefetched message has waited if that
+// is longer.
 type Delay struct {
 	// Known is false if the depth or the rate is not known, or the consumer does not run.
 	Known bool
 	// Limit is negative if there is none.
 	Value, Limit time.Duration
-	// Waiting is the depth, by the broker or else by an instance. PerMinute is the rate at which the consumer takes them.
+	// Waiting is the depth, by the broker or else by an instance, with the prefetched messages. PerMinute is the rate at
+	// which the consumer takes them.
 	Waiting   int64
 	PerMinute float64
 	// Behind says that the Limit is exceeded for more than a moment.
 	Behind bool
 	// OfStored says that Value and Behind follow from Stored.Age, and not from Waiting and PerMinute.
 	OfStored bool
+	// Partial says that Waiting lacks messages which could not be counted, so Value is a lower bound.
+	Partial bool
 }
 
 // Exceeded reports whether the delay is above its limit at this moment.
@@ -115,6 +119,15 @@ func (d Delay) String() string {
 	return fmt.Sprintf("%.1fh", d.Value.Hours())
 }
 
+// Approximately is String for a sentence.
+func (d Delay) Approximately() string {
+	if d.Partial {
+		return "at least " + d.String()
+	}
+
+	return "about " + d.String()
+}
+
 // DelayAdvice says how far a consumer is Behind, and what helps.
 func (q Queue) DelayAdvice() advice.Text {
 	remedy := "add instances or Concurrency"
@@ -123,8 +136,8 @@ func (q Queue) DelayAdvice() advice.Text {
 	}
 
 	d := q.Delay
-	return advice.Textf("about %s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or %s. "+
-		"To follow it: %s", d.String(), advice.Plural(d.Waiting, "message"), d.PerMinute, d.Limit, remedy,
+	return advice.Textf("%s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or %s. "+
+		"To follow it: %s", d.Approximately(), AtLeast(d.Waiting, "message", d.Partial), d.PerMinute, d.Limit, remedy,
 		advice.Status.Flags("--watch"))
 }
 

@@ -34,18 +34,19 @@ func AtLeast(n int64, noun string, partial bool) string {
 	return advice.Plural(n, noun)
 }
 
-// Waiting counts the messages in the broker and in the table, except retries that are not due. Unless the count is
-// complete, more may wait.
+// Waiting counts the messages in the broker, in the instances and in the table, except retries that are not due. More may
+// wait unless the count is complete, and also if Unacked is Partial.
 func (q Queue) Waiting() (n int64, complete bool) {
 	n = q.Retries.Behind + q.Stored.Ready
+	unacked := q.Unacked()
 	if q.Sampled() { // the sample has the rows that are due
-		return max(n, q.Backlog.Waiting+q.Retries.Behind), q.Stored.Counted()
+		return max(n+unacked.Count, unacked.AddTo(q.Backlog.Waiting)+q.Retries.Behind), q.Stored.Counted()
 	}
 	if q.Broker == nil {
-		return n, false
+		return n + unacked.Count, false
 	}
 
-	return n + int64(q.Broker.Waiting), q.Stored.Counted()
+	return n + unacked.AddTo(int64(q.Broker.Waiting)), q.Stored.Counted()
 }
 
 // Sampled reports that an instance counts a queue which only its application can reach.
@@ -54,7 +55,7 @@ func (q Queue) Sampled() bool {
 }
 
 // HoldsPrefetched reports that instances which are paused or silent may still have unacknowledged messages.
-// A broker does not count or purge those. A log such as Kafka counts from the stored position, and so misses none.
+// A broker does not purge those. A log such as Kafka counts from the stored position, and so misses none.
 func (q Queue) HoldsPrefetched() bool {
 	switch {
 	case q.Queue == "", TraitsOf(q.Status).Log:
@@ -69,7 +70,7 @@ func (q Queue) HoldsPrefetched() bool {
 }
 
 // PrefetchedAdvice is the caution for a queue that HoldsPrefetched.
-const PrefetchedAdvice = "instances may hold prefetched messages that are not counted: " +
+const PrefetchedAdvice = "instances may hold prefetched messages: " +
 	"stop them before you purge or replace the queue"
 
 // HeldFront describes the leased front row of a lane. A lease outlasts a process that has died.

@@ -28,9 +28,11 @@ type Backlog struct {
 	MaxDelay time.Duration
 	// Points are the steps of the span in which messages waited, the oldest first.
 	Points []Point
+	// Unacked lacks the instances that have an older release, or have missed a heartbeat. It does not depend on Current.
+	Unacked []UnackedReport
 }
 
-// Point is the highest count of one step.
+// Point is the highest count of one step, with the messages that instances had not acknowledged.
 type Point struct {
 	Start   time.Time
 	Waiting int64
@@ -60,7 +62,11 @@ type storedBacklog struct {
 	Peaks [len(spans)]map[int64]int64 `json:"peaks"`
 	// ErasedAt is when the row's errors were last erased. It is here because only this part of a row can take a new field.
 	ErasedAt time.Time `json:"erased_at,omitzero"`
+	// Unacked has a report for each instance, see unackedKey. An older release drops only this field when it writes.
+	Unacked map[string]storedUnacked `json:"unacked,omitempty"`
 }
+
+func (b *storedBacklog) hasCounts() bool { return !b.At.IsZero() || len(b.Unacked) > 0 }
 
 // Sample adds a count to the next heartbeat.
 func (r *Recorder) Sample(consumer string, s Sample) {
@@ -93,14 +99,26 @@ func (b *storedBacklog) add(s Sample) {
 		b.Since = s.At
 	}
 	b.Sample = s
+	b.addPeak(s.At)
+}
+
+// addPeak raises the steps that contain a time to the latest counts.
+func (b *storedBacklog) addPeak(at time.Time) {
+	waiting := b.uncounted(at)
+	if at.Sub(b.At) < sampleAge {
+		if b.Unsubscribed { // the reported messages were delivered after the sample, or have returned before it
+			waiting = 0
+		}
+		waiting += max(0, b.Waiting) + b.Behind
+	}
 
 	for i, span := range spans {
 		if b.Peaks[i] == nil {
 			b.Peaks[i] = make(map[int64]int64)
 		}
-		step := s.At.Truncate(span.Step()).Unix() / 60
-		b.Peaks[i][step] = max(b.Peaks[i][step], max(0, s.Waiting)+s.Behind)
-		maps.DeleteFunc(b.Peaks[i], func(minute, n int64) bool { return n == 0 || !span.has(time.Unix(minute*60, 0), s.At) })
+		step := at.Truncate(span.Step()).Unix() / 60
+		b.Peaks[i][step] = max(b.Peaks[i][step], waiting)
+		maps.DeleteFunc(b.Peaks[i], func(minute, n int64) bool { return n == 0 || !span.has(time.Unix(minute*60, 0), at) })
 	}
 }
 

@@ -104,7 +104,7 @@ func (r *record) encode(consumer string) Row {
 			before = minute
 		}
 	}
-	if !r.backlog.At.IsZero() || !r.backlog.ErasedAt.IsZero() {
+	if r.backlog.hasCounts() || !r.backlog.ErasedAt.IsZero() {
 		backlog, _ := json.Marshal(r.backlog) //nolint:errchkjson // likewise
 		row.Buckets = append(row.Buckets, backlog...)
 	}

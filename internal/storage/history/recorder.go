@@ -36,6 +36,9 @@ type Recorder struct {
 	// sampled has the latest Sample of each consumer, and samples those that are not written yet.
 	sampled, samples map[string]Sample
 	due              time.Time // of the next write
+	// unacked has the funcs of WatchUnacked, and reportedNone the consumers whose rows have a report of zero.
+	unacked      map[string]func() (Unacked, bool)
+	reportedNone map[string]bool
 
 	writing chan struct{}       // has a value during a Flush, and guards the rest
 	unsaved map[string]Consumer // by the clock of this process
@@ -49,6 +52,7 @@ func New(store Store, service, process string, log *slog.Logger) *Recorder {
 		writing: make(chan struct{}, 1), sampled: make(map[string]Sample), samples: make(map[string]Sample),
 		watches: make(map[any]func() []Stall), stalls: make(map[stallID]*stalled), unsaved: make(map[string]Consumer),
 		tracked: make(map[*Recurrence]Part),
+		unacked: make(map[string]func() (Unacked, bool)), reportedNone: make(map[string]bool),
 	}
 	r.timer = time.AfterFunc(time.Hour, r.tick)
 	r.timer.Stop()
@@ -146,23 +150,36 @@ func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) err
 	}
 
 	samples := r.takeSamples()
-	names := slices.AppendSeq(slices.Collect(maps.Keys(consumers)), maps.Keys(samples))
+	unacked, names := r.readUnacked()
+	names = slices.AppendSeq(names, maps.Keys(consumers))
+	names = slices.AppendSeq(names, maps.Keys(samples))
 	slices.Sort(names)
 
-	return r.store.UpdateHistory(ctx, slices.Compact(names), func(now time.Time, rows []Row) InstanceRow {
+	err := r.store.UpdateHistory(ctx, slices.Compact(names), func(now time.Time, rows []Row) InstanceRow {
 		skew := now.Sub(time.Now().Round(0))
 		for i, row := range rows {
 			rec, _ := decode(row) // a damaged row starts anew
 			rec.add(consumers[row.Consumer], skew, now)
+			u, reports := unacked[row.Consumer]
+			if reports {
+				rec.backlog.addUnacked(r.instance.ID, u, now)
+			}
 			if s, ok := samples[row.Consumer]; ok {
 				s.At = s.At.Add(skew).UTC()
 				rec.backlog.add(s)
+			} else if u.Uncounted && u.Count > 0 {
+				rec.backlog.addPeak(now)
 			}
 			rows[i] = rec.encode(row.Consumer)
 		}
 
 		return r.instanceRow(skew)
 	})
+	if err == nil {
+		r.noteReported(unacked)
+	}
+
+	return err
 }
 
 // instanceRow returns the row of this instance, by a clock that is ahead by skew.

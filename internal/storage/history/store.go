@@ -81,8 +81,10 @@ func Read(ctx context.Context, recorder *Recorder, span Span) (Report, error) {
 		if err != nil {
 			return Report{}, fmt.Errorf("read the history of %q: %w: delete its row in sekali_history", row.Consumer, err)
 		}
-		if !rec.backlog.At.IsZero() {
-			r.Backlogs[row.Consumer] = rec.backlog.over(span, r.Now)
+		if rec.backlog.hasCounts() {
+			backlog := rec.backlog.over(span, r.Now)
+			backlog.Unacked = rec.backlog.unackedReports(stored.Instances, r.Now)
+			r.Backlogs[row.Consumer] = backlog
 		}
 		if c := rec.over(span, r.Now); len(c.Buckets)+len(c.Errors) > 0 {
 			r.Consumers[row.Consumer] = c

@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -56,11 +57,12 @@ type Call struct {
 
 	Settings Settings
 
-	mu     sync.Mutex
-	ended  bool
-	queues []Queue
-	probes []func() bool
-	stops  []func()
+	mu      sync.Mutex
+	ended   bool
+	queues  []Queue
+	probes  []func() bool
+	stops   []func()
+	unacked []func() []time.Time
 }
 
 type callKey struct{}
@@ -94,12 +96,25 @@ func (c *Call) Add(q Queue) {
 }
 
 // AddConnection reports a connection on which the call subscribes. isLost must not wait for the broker.
-// stop ends the subscription's deliveries, as Queue.Stop does.
-func (c *Call) AddConnection(isLost func() bool, stop func()) {
+// stop ends the subscription's deliveries, as Queue.Stop does. unacked is its part of Unacked.
+func (c *Call) AddConnection(isLost func() bool, stop func(), unacked func() []time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.probes = append(c.probes, isLost)
 	c.stops = append(c.stops, stop)
+	c.unacked = append(c.unacked, unacked)
+}
+
+// Unacked returns the arrival times of the unsettled deliveries on these connections.
+func (c *Call) Unacked() (arrivals []time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, unacked := range c.unacked {
+		arrivals = append(arrivals, unacked()...)
+	}
+
+	return arrivals
 }
 
 // Stop ends the deliveries on these connections. Running handlers can still acknowledge.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -17,9 +18,10 @@ import (
 )
 
 var (
-	_ broker.Counter      = (*Broker)(nil)
-	_ port.ConsumerSetter = (*Broker)(nil)
-	_ port.KeyLaner       = (*Broker)(nil)
+	_ broker.Counter       = (*Broker)(nil)
+	_ port.ConsumerSetter  = (*Broker)(nil)
+	_ port.UncountedLister = (*Broker)(nil)
+	_ port.KeyLaner        = (*Broker)(nil)
 )
 
 // ownQueues has what the service and Sekali's own subscribers know of each other. Its maps are keyed by consumer.
@@ -128,6 +130,21 @@ func (b *Broker) Count(ctx context.Context, consumer string) (broker.Count, erro
 	}
 
 	return sum, nil
+}
+
+// Uncounted implements port.UncountedLister. It cannot see into the buffers of a stock subscriber.
+func (b *Broker) Uncounted(consumer string) (arrivals []time.Time, known bool) {
+	b.own.mu.Lock()
+	defer b.own.mu.Unlock()
+
+	for _, h := range b.own.subscribed[consumer] {
+		if !h.call.HasConnection() {
+			return nil, false
+		}
+		arrivals = append(arrivals, h.call.Unacked()...)
+	}
+
+	return arrivals, true
 }
 
 // window returns how many messages of a handler may be in its feed.

@@ -73,6 +73,13 @@ type ConsumerSetter interface {
 	SetConsumer(queue string, consumer inbound.Consumer)
 }
 
+// UncountedLister is the optional interface of a transport whose depths leave out the messages that consumers have received.
+type UncountedLister interface {
+	// Uncounted returns when the unsettled messages of a queue arrived in this process, in any order, or false if it cannot
+	// tell. It does not wait.
+	Uncounted(queue string) (arrivals []time.Time, known bool)
+}
+
 // Binder is the optional interface of a transport with exchanges.
 type Binder interface {
 	// Bind makes the queue of a subscription get these topics in place of its own. It is called before Declare.

@@ -78,9 +78,10 @@ type Feed struct {
 type entry struct {
 	Item
 
-	feed   *Feed
-	lanes  []lane
-	behind int // the number of its lanes in which another entry comes first
+	arrived time.Time
+	feed    *Feed
+	lanes   []lane
+	behind  int // the number of its lanes in which another entry comes first
 
 	reserved bool // as one of Followers, whose Settle ends it after a stop
 	stored   bool // as one of Followers, so it is done
@@ -104,12 +105,12 @@ func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.L
 
 // Push never blocks, so the transport must limit how many items are not done.
 func (f *Feed) Push(it Item) {
-	e := &entry{Item: it, feed: f}
+	e := &entry{Item: it, arrived: time.Now(), feed: f}
 	if it.Origin != nil {
 		e.Delivery.Stopping = it.Origin.Until //nolint:fatcontext // replaced, not nested
 	}
 	if it.Delivery.Lane != "" && it.AMQP == nil { // package rabbit knows an earlier time
-		e.Delivery.Received = time.Now()
+		e.Delivery.Received = e.arrived
 	}
 	e.lanes = f.lanesOf(e)
 

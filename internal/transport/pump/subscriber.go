@@ -35,6 +35,7 @@ type Subscriber struct {
 
 	handlers  map[string]Handler // by topic; mu guards it
 	abandoned atomic.Int64
+	feeds     sync.Map // the topic of each running *Feed
 }
 
 // New returns a subscriber that also stops when parent ends.
@@ -63,10 +64,12 @@ func (s *Subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 	stopping, stop := context.WithCancel(ctx)
 	unlink := context.AfterFunc(s.closing, stop)
 	feed := s.feedUntil(stopping, handler)
+	s.feeds.Store(feed, name)
 	end := func() {
 		stop()
 		unlink()
 		feed.wait()
+		s.feeds.Delete(feed)
 		s.abandoned.Add(feed.abandoned)
 		s.running.Done()
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -65,6 +66,15 @@ func (s directSubscriber) SetHandler(topic string, h pump.Handler) {
 
 // Abandoned implements pump.Direct.
 func (s directSubscriber) Abandoned() int64 { return s.direct.Abandoned() + s.table.Abandoned() }
+
+// Unacked implements pump.UnackedLister. It leaves out the rows, which operators count in the table.
+func (s *subscriber) Unacked(topic string) (arrivals []time.Time, known bool) {
+	if live, ok := s.live.(pump.UnackedLister); ok {
+		return live.Unacked(topic)
+	}
+
+	return nil, false
+}
 
 // Subscribe implements message.Subscriber.
 func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *message.Message, error) {

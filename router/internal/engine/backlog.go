@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -100,6 +101,25 @@ func (e *Engine) sampleQueues(
 	}
 
 	return last
+}
+
+// unacked describes the messages of a consumer that this instance has received, and has not settled.
+func (e *Engine) unacked(c *consumer) (u history.Unacked, known bool) {
+	var arrivals []time.Time
+	var uncounted bool
+	if transport, ok := broker.As[port.UncountedLister](e.Broker); ok {
+		arrivals, uncounted = transport.Uncounted(c.queue)
+	}
+
+	known = uncounted
+	if subscriber, ok := c.subscriber.(pump.UnackedLister); ok && !known {
+		arrivals, known = subscriber.Unacked(c.Topic)
+	}
+
+	u = history.UnackedOf(arrivals, int(c.running.Load()), time.Now())
+	u.Uncounted = uncounted && u.Count > 0
+
+	return u, known
 }
 
 // hasBacklog reports whether many messages wait in the broker's queue of a consumer, or any while no instance reads it. So does a

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -65,6 +66,7 @@ type consumer struct {
 
 	handle  message.HandlerFunc // the func inside its stack; nil until the start has prepared the consumer
 	stopped chan struct{}       // closed when its subscription has ended
+	running atomic.Int64        // the calls of handle
 }
 
 // Add checks a consumer, which Run then starts. It does not connect.

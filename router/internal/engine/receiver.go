@@ -159,6 +159,8 @@ func (r *receiver) subscribe(c *consumer, open func(context.Context, *consumer) 
 // deliverer returns the func that handles one message, and acks or nacks it.
 func (r *receiver) deliverer(c *consumer) pump.Handler {
 	return func(msg *message.Message) {
+		c.running.Add(1)
+		defer c.running.Add(-1)
 		defer func() {
 			if v := recover(); v != nil {
 				r.engine.config.Logger.Error("panic while a message was handled, it goes back to the queue",

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/stack"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -117,6 +118,7 @@ func (e *Engine) prepare(ctx context.Context, c *consumer) error {
 		return err
 	}
 	c.handle = c.handler(s)
+	e.history.WatchUnacked(c.Name, func() (history.Unacked, bool) { return e.unacked(c) })
 
 	return nil
 }

@@ -57,6 +57,10 @@ func (s Set) Traits() Set { return s }
 // route retries themselves, and the operators' tools send redrives without the service.
 func (s Set) CopiesPassRabbitMQ() bool { return s.VirtualHosts && !s.DatabaseQueues }
 
+// CountsUnacked reports that the depth of a queue is known to include the messages that consumers have received, and have
+// not acknowledged. That is so on Kafka, ActiveMQ and Artemis.
+func (s Set) CountsUnacked() bool { return s.Log || s.OpaqueMessages || s.Addresses }
+
 // Encode returns the stored form.
 func (s Set) Encode() string {
 	text, _ := json.Marshal(s) //nolint:errchkjson // it has only booleans and strings
