@@ -8,7 +8,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -44,13 +43,8 @@ func (d *death) cameHome() bool {
 		return false
 	}
 
-	entries, _ := d.Message.Headers["x-death"].([]any)
-
-	return d.Queue == d.Source || slices.ContainsFunc(entries, func(e any) bool {
-		entry, _ := e.(map[string]any)
-		queue, _ := letter.Text(entry["queue"])
-		reason, _ := letter.Text(entry["reason"])
-		return queue == d.Source && Reason(reason) != Expired
+	return d.Queue == d.Source || slices.ContainsFunc(d.Message.brokerDeaths(), func(e brokerDeath) bool {
+		return e.queue == d.Source && e.reason != Expired
 	})
 }
 

@@ -118,7 +118,7 @@ func (v view) Header(name string) (any, bool) {
 		return h, true
 	}
 	if v.amqp && strings.HasPrefix(name, metadataPrefix) {
-		p, ok := v.Message.metadata()[name]
+		p, ok := v.Message.metadata(v.Queue)[name]
 		return p, ok
 	}
 	return nil, false
@@ -146,9 +146,9 @@ const (
 )
 
 // metadata returns the properties under the names that our AMQP marshaler gives them.
-func (m *Message) metadata() map[string]string {
+func (m *Message) metadata(queue string) map[string]string {
 	p, all := m.Properties, make(map[string]string)
-	if exchange, key, ok := m.route(); ok {
+	if exchange, key, ok := m.route(queue); ok {
 		all[wire.MetadataExchange], all[wire.MetadataRoutingKey] = exchange, key
 	}
 	for name, text := range map[string]string{

@@ -78,7 +78,16 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 			d.Message.Properties.CorrelationID = msg.Metadata[wire.MetadataCorrelation]
 		}
 	}
+
+	var unfit error
+	d.Message, unfit = d.Message.unwrapEasyNetQ(d.Source)
 	d.origin(queue)
+	if unfit != nil { // without a queue, no redrive sends it before an operator has looked
+		d.Queue = ""
+		d.Reason = Poisoned
+		d.Error = errorText(strings.TrimSpace(unfit.Error() + ". Correct the letter before you give it a queue. " + d.Error))
+	}
+
 	for _, name := range []string{d.Queue, d.Source, d.VirtualHost} {
 		if name != clean(name, maxName) {
 			return d, fmt.Errorf("%.60q is not the name of a queue", name)
@@ -120,49 +129,6 @@ func (d *death) readPrints() {
 func number(text string) int64 {
 	n, _ := strconv.ParseInt(text, 10, 64)
 	return n
-}
-
-// retryQueue recognises retry queues: no letter dies in them.
-const retryQueue = ".retry."
-
-// origin finds out in which queue the message died, when and why.
-func (d *death) origin(queue string) {
-	m := d.Message
-	d.Reason = Unexplained
-	died := ""
-	entries, _ := m.Headers["x-death"].([]any)
-	for _, e := range entries { // the newest first
-		entry, _ := e.(map[string]any)
-		name, _ := letter.Text(entry["queue"])
-		if name == "" || name == d.Source || strings.Contains(name, retryQueue) {
-			continue
-		}
-		died = name
-		if text, ok := letter.Text(entry["reason"]); ok {
-			d.Reason = Reason(clean(text, 32))
-		}
-		at, _ := entry["time"].(time.Time)
-		d.DiedAt = storable(at)
-		break
-	}
-	if before, ok := strings.CutSuffix(d.Source, ".dlq"); ok {
-		queue = cmp.Or(queue, before)
-	}
-	d.Queue = cmp.Or(m.header(wire.HeaderQueue), died, m.header(wire.PoisonTopic), queue, m.foreignQueue(d.Source))
-	switch {
-	case m.header(wire.HeaderReason) != "":
-		d.Reason, d.Error = Failed, errorText(m.header(wire.HeaderReason))
-		d.DiedAt = textTime(m.header(wire.HeaderDiedAt))
-	case m.header(wire.HeaderLastError) != "": // it was taken from a retry queue, or the broker gave it up
-		d.Error = errorText(m.header(wire.HeaderLastError))
-		if d.Reason == Unexplained {
-			d.Reason = Failed
-		}
-	case m.header(wire.PoisonReason) != "":
-		d.Reason, d.Error = Poisoned, errorText(m.header(wire.PoisonReason))
-	case m.foreignError() != "":
-		d.Reason, d.Error = Poisoned, errorText(m.foreignError())
-	}
 }
 
 // assign finds the consumers and the keys of deaths.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -41,7 +42,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	}
 	switch {
 	case l.Queue == "":
-		s.why = "it is not known in which queue it died: edit it, and give it its queue"
+		s.why = letter.NoQueue
 		return s
 	case l.State == Sending && l.Key == "" && s.given == "":
 		s.why = "an earlier run may have sent it, and without a key its consumer would not recognise a copy: look for it, then reopen, park or discard it"

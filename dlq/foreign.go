@@ -1,27 +1,113 @@
 package dlq
 
+// Spring AMQP, MassTransit, NServiceBus and Rebus add headers to a failed message, and publish it to an error queue.
+// EasyNetQ wraps the message instead, and unwrapEasyNetQ turns its wrapper into such headers.
+
 import (
 	"cmp"
+	"maps"
+	"net/url"
+	"path"
+	"slices"
 	"strings"
 )
 
-// foreignError returns the exception that Spring AMQP, MassTransit, NServiceBus or Rebus has recorded.
+// foreignError returns the exception that another framework has recorded, without its stack trace.
 func (m *Message) foreignError() string {
-	rebus, _, _ := strings.Cut(m.header("rbs2-error-details"), "\n") // the stack trace follows
+	firstLine := func(header string) string {
+		line, _, _ := strings.Cut(m.header(header), "\n")
+		return strings.TrimSpace(line)
+	}
 
-	return cmp.Or(m.header("x-exception-message"), m.header("MT-Fault-Message"),
-		m.header("NServiceBus.ExceptionInfo.Message"), strings.TrimSpace(rebus))
+	return cmp.Or(
+		firstLine(easyNetQException),
+		m.header("x-exception-message"), firstLine("x-exception-stacktrace"),
+		m.header("MT-Fault-Message"), m.header("MT-Reason"),
+		m.header("NServiceBus.ExceptionInfo.Message"), m.header("NServiceBus.ExceptionInfo.ExceptionType"),
+		firstLine("rbs2-error-details"),
+	)
 }
 
-// foreignQueue returns where a message of these frameworks died, if that is certain. Spring records only the route,
+// foreignQueue returns where a message of another framework died, if that is certain. Spring records only the route,
 // whose key names a queue only on the default exchange.
 func (m *Message) foreignQueue(source string) string {
-	if queue, ok := strings.CutSuffix(source, "_error"); ok && m.header("MT-Reason") != "" {
-		return queue
-	}
+	spring := ""
 	if exchange, ok := m.Headers["x-original-exchange"].(string); ok && exchange == "" {
-		return m.header("x-original-routingKey")
+		spring = m.header("x-original-routingKey")
 	}
 
-	return cmp.Or(m.header("NServiceBus.FailedQ"), m.header("rbs2-source-queue"))
+	return cmp.Or(m.header(easyNetQQueue), m.massTransitQueue(source), m.header("NServiceBus.FailedQ"),
+		m.header("rbs2-source-queue"), spring)
+}
+
+// massTransitQueue reads the address of a fault, such as rabbitmq://host/vhost/orders. A skipped message has no address,
+// and neither has a fault of an old version, but their queues are named after the endpoint.
+func (m *Message) massTransitQueue(source string) string {
+	reason := m.header("MT-Reason")
+	address, err := url.Parse(m.header("MT-Fault-InputAddress"))
+	if reason == "fault" && err == nil && strings.Trim(address.Path, "/") != "" {
+		return path.Base(address.Path)
+	}
+
+	for _, suffix := range []string{"_error", "_skipped"} {
+		if queue, ok := strings.CutSuffix(source, suffix); ok && reason != "" {
+			return queue
+		}
+	}
+
+	return ""
+}
+
+// foreignRoute returns the route that another framework has recorded. MassTransit records none, but it moves a message
+// under its routing key.
+func (m *Message) foreignRoute() (exchange, routingKey string, ok bool) {
+	if key, ok := m.Headers[easyNetQRoutingKey].(string); ok {
+		return m.header(easyNetQExchange), key, true
+	}
+	if key, ok := m.Headers["x-original-routingKey"].(string); ok {
+		return m.header("x-original-exchange"), key, true
+	}
+	if m.header("MT-Reason") != "" && m.Exchange != "" && m.RoutingKey != "" {
+		return "", m.RoutingKey, true
+	}
+
+	return "", "", false
+}
+
+// foreignFailurePrefixes begin the headers that describe a failure or count attempts.
+var foreignFailurePrefixes = []string{
+	"x-exception-message", "x-exception-stacktrace", "x-original-exchange", "x-original-routingKey",
+	"MT-Reason", "MT-Fault-", "MT-Redelivery-Count",
+	"NServiceBus.FailedQ", "NServiceBus.TimeOfFailure", "NServiceBus.ExceptionInfo.", "NServiceBus.Retries",
+	"rbs2-error-details", "rbs2-source-queue", "rbs2-delivery-count",
+	easyNetQPrefix,
+}
+
+// original returns a letter's message, and a copy of its headers without the failure that another framework has recorded.
+// With its old count of deliveries, Rebus would return the message to the error queue without running the handler.
+func (l *Letter) original(m *Message) (_ *Message, headers map[string]any) {
+	isForeign := l.Reason == Poisoned
+	if l.Reason == Unexplained { // an earlier release has stored EasyNetQ's wrapper
+		if inner, err := m.unwrapEasyNetQ(l.Source); err == nil && inner != m {
+			m = inner
+			isForeign = true
+		}
+	}
+
+	headers = maps.Clone(m.Headers)
+	died := m.decisiveDeath(l.Source)
+	mayReadErrors := died.isFailure() && died.queue != m.foreignQueue(l.Source) // the reader of an error queue needs them
+	if isForeign && !mayReadErrors {
+		maps.DeleteFunc(headers, isForeignFailure)
+	}
+
+	return m, headers
+}
+
+func isForeignFailure(name string, _ any) bool {
+	if name == "MT-Fault-Address" { // the sender has set it
+		return false
+	}
+
+	return slices.ContainsFunc(foreignFailurePrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }

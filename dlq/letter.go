@@ -39,7 +39,7 @@ type Reason string
 const (
 	// Failed: a consumer with Sekali gave it up.
 	Failed Reason = "failed"
-	// Poisoned: Watermill's PoisonQueue, Spring AMQP, MassTransit, NServiceBus or Rebus gave it up.
+	// Poisoned: Watermill's PoisonQueue, Spring AMQP, MassTransit, NServiceBus, Rebus or EasyNetQ gave it up.
 	Poisoned Reason = "poisoned"
 	// Rejected by a consumer without requeue.
 	Rejected Reason = "rejected"

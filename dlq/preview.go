@@ -38,7 +38,7 @@ func (l *Letters) previews(ctx context.Context, ids []int64) (_ map[int64]letter
 
 		for _, stored := range page {
 			message := view{&death{Letter: *stored}}
-			_, routingKey, _ := stored.Message.route()
+			_, routingKey, _ := stored.Message.route(stored.Queue)
 			p := letter.Preview{MessageID: message.MessageID(), RoutingKey: routingKey, BodyStart: starts[stored.ID]}
 			if kind := identity.TypeOf(message); kind != identity.AMQP10Type {
 				p.Type = kind

@@ -8,33 +8,33 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// route returns the exchange and routing key with which the consumer first got the message. They were recorded by
-// the consumer, by Spring AMQP's RepublishMessageRecoverer, or by the broker.
-func (m *Message) route() (exchange, routingKey string, ok bool) {
-	if key, ok := m.Headers[wire.HeaderRoutingKey].(string); ok {
+// route returns the exchange and routing key with which the consumer of a queue first got the message. They were recorded
+// by Sekali, by the broker, or by another framework.
+func (m *Message) route(queue string) (exchange, routingKey string, ok bool) {
+	exchange, routingKey, ok = m.routeInto(queue)
+	if key, has := m.Headers[wire.HeaderRoutingKey].(string); has && (!ok || m.header(wire.HeaderQueue) == queue) {
 		return m.header(wire.HeaderExchange), key, true
 	}
-	if key, ok := m.Headers["x-original-routingKey"].(string); ok {
-		return m.header("x-original-exchange"), key, true
+	if ok {
+		return exchange, routingKey, true
+	}
+	if exchange, routingKey, ok = m.foreignRoute(); ok {
+		return exchange, routingKey, true
 	}
 
-	// Deaths in other queues than the last one came before the consumer's first delivery, or were its retries.
-	deaths, _ := m.Headers["x-death"].([]any)
-	if len(deaths) == 0 {
-		return "", "", false
-	}
-	newest, _ := deaths[0].(map[string]any)
-	queue, _ := newest["queue"].(string)
+	return m.routeInto(m.decisiveDeath("").queue) // an edit has given the letter another queue
+}
 
-	for _, entry := range slices.Backward(deaths) {
-		table, _ := entry.(map[string]any)
-		if keys, _ := table["routing-keys"].([]any); len(keys) > 0 && table["queue"] == queue {
-			exchange, _ = table["exchange"].(string)
-			routingKey, ok = keys[0].(string)
-			break
+// routeInto returns the route of the oldest entry of x-death for a queue. Later ones were retries.
+func (m *Message) routeInto(queue string) (exchange, routingKey string, ok bool) {
+	for _, e := range slices.Backward(m.brokerDeaths()) {
+		if e.queue == queue && len(e.routingKeys) > 0 {
+			routingKey, ok = e.routingKeys[0].(string)
+			return e.exchange, routingKey, ok
 		}
 	}
-	return exchange, routingKey, ok
+
+	return "", "", false
 }
 
 // routes implements letter.Routes.
@@ -48,8 +48,11 @@ func (l *Letters) routes(ctx context.Context, ids []int64) (_ map[int64]letter.R
 			return nil, err
 		}
 		for _, one := range page {
-			if _, key, known := one.Message.route(); one.amqp {
-				routes[one.ID] = letter.Route{Queue: one.Queue, RoutingKey: key, KeyUnknown: !known}
+			if _, key, known := one.Message.route(one.Queue); one.amqp {
+				expired := one.Reason == Expired && slices.ContainsFunc(one.Message.brokerDeaths(), func(e brokerDeath) bool {
+					return e.queue == one.Queue && e.reason == Expired
+				})
+				routes[one.ID] = letter.Route{Queue: one.Queue, RoutingKey: key, KeyUnknown: !known, ExpiredThere: expired}
 			}
 		}
 	}

@@ -237,7 +237,7 @@ func (d *death) moveToApplication(consumer string) {
 	headers := make(map[string]any)
 	maps.Copy(headers, m.Headers) // a delivery may still use the original map
 	if d.amqp {
-		for name, text := range m.metadata() {
+		for name, text := range m.metadata(d.Queue) {
 			headers[name] = text
 		}
 		m.Properties = Properties{CorrelationID: m.Properties.CorrelationID}

@@ -55,8 +55,8 @@
 // nearest one. So it does for an unknown topic that is within two letters of a known one. Any other unknown topic, lane,
 // timer name or key may just have no messages now, so it gives status 0 and a warning on standard error, also with --json.
 // The letters and retries of a Watermill handler are stored under the handler's name, which the message gives if you use
-// the broker's name for the queue. If --consumer finds nothing, it names the flags that select the letters of poison queues
-// whose handlers have no consumer.
+// the broker's name for the queue. If --consumer misses letters of poison queues whose handlers have no consumer, it names
+// the flags that select them, and a redrive exits with status 3.
 //
 // # Output
 //

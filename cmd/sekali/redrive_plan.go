@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
@@ -174,8 +175,22 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	if otherVerdicts > 0 && len(f.refs) > 0 { // the operator has named letters that stay
 		plans[0].Incomplete = true
 	}
+	noteUnassigned(ctx, l, f.Filter, plans)
 
 	return plans, a.ifNothingPlanned(ctx, l, f.Filter, found, plans)
+}
+
+// noteUnassigned makes a redrive by --consumer incomplete if it misses letters of a poison queue that may be its own.
+func noteUnassigned(ctx context.Context, l *openLetters, f dlq.Filter, plans []planned) {
+	hasFound := slices.ContainsFunc(plans, func(p planned) bool { return p.Plan.Looked > 0 })
+	f.States = letters.Sendable
+	hints := names.WithoutConsumer(ctx, &l.System, f, hasFound)
+
+	last := &plans[len(plans)-1]
+	last.Incomplete = last.Incomplete || len(hints) > 0
+	if hasFound { // otherwise ifNothingPlanned prints them
+		last.Warnings = append(last.Warnings, hints...)
+	}
 }
 
 func (a *app) plan(ctx context.Context, p *planned, dryRun, collecting bool) (err error) {

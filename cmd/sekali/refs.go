@@ -183,7 +183,7 @@ func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters
 		return system.Incomplete(unread)
 	}
 
-	l.warn(names.WithoutConsumer(ctx, &l.System, f)...)
+	l.warn(names.WithoutConsumer(ctx, &l.System, f, false)...)
 	unknown, err := names.UnknownInLetters(ctx, &l.System, f, names.Flag)
 	if err != nil {
 		return l.explain(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -137,7 +138,13 @@ func checkPlan(
 		return p, err
 	}
 	p.warnUncollected(c.Ramp)
-	if err := p.warnRoutingKeys(ctx, s, c); err != nil {
+	if n := plan.Why[letter.NoQueue]; n > 0 {
+		p.Faults = append(p.Faults, withoutQueue(s, c.Filter, n))
+	}
+	if err := p.checkSharedTopics(ctx, s, c.Filter); err != nil {
+		return p, err
+	}
+	if err := p.checkRoutes(ctx, s, c); err != nil {
 		return p, err
 	}
 	if err := warnLanes(ctx, s, &p, c.Filter); err != nil {

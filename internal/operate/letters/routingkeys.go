@@ -25,9 +25,9 @@ func (p Preflight) hasUnregistered() bool {
 	return slices.ContainsFunc(p.Targets, func(t Target) bool { return !t.isRegistered() })
 }
 
-// warnRoutingKeys says which letters would reach a consumer without Sekali under their queue's name, because
-// their first routing key is unknown.
-func (p *Preflight) warnRoutingKeys(ctx context.Context, s *system.System, c dlq.RedriveConfig) error {
+// checkRoutes looks at the letters for consumers without Sekali. It warns of those that would arrive under their queue's
+// name, because their first routing key is unknown.
+func (p *Preflight) checkRoutes(ctx context.Context, s *system.System, c dlq.RedriveConfig) error {
 	if p.Plan.Sent == 0 || !p.hasUnregistered() {
 		return nil
 	}
@@ -36,6 +36,7 @@ func (p *Preflight) warnRoutingKeys(ctx context.Context, s *system.System, c dlq
 		return err
 	}
 	p.hasPlainRoutes = len(ids) > 0
+	p.checkWaitQueues(slices.Collect(maps.Keys(ids)))
 
 	byQueue := func(a, b letter.Route) int { return cmp.Compare(a.Queue, b.Queue) }
 	for _, route := range slices.SortedFunc(maps.Keys(ids), byQueue) {

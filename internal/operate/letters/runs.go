@@ -37,8 +37,7 @@ func InRuns[P any](
 	for _, share := range shares {
 		letters := advice.Plural(share.letters, "letter")
 		if share.filter.Queue == "" {
-			stay = append(stay, advice.Textf("%s cannot be sent, because it is not known in which queue they died: say "+
-				"where they belong with %s", letters, advice.DLQEdit.With("ID").Flag("--to", "QUEUE").Why()))
+			stay = append(stay, withoutQueue(s, f, share.letters))
 			continue
 		}
 

@@ -87,9 +87,10 @@ func MissedKey(ctx context.Context, s *system.System, f dlq.Filter, label Label)
 		label("key"), f.Key, label("text")), true
 }
 
-// WithoutConsumer says how to choose the letters of poison queues that belong to no consumer, for a filter whose consumer has
-// found nothing. They may be its own: it can have another name than its handler, or have registered after they were collected.
-func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter) (hints []advice.Text) {
+// WithoutConsumer says how to choose the letters of poison queues that belong to no consumer, for a filter with a
+// consumer. They may be its own: it can have another name than its handler, or have registered after they were collected.
+// If the filter has found letters, only a handler with the consumer's name counts.
+func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter, hasFound bool) (hints []advice.Text) {
 	if f.Consumer == "" {
 		return nil
 	}
@@ -99,6 +100,9 @@ func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter) (hints
 		for _, queue := range slices.Sorted(maps.Keys(unassigned)) {
 			handlers, _ := private.Of(t.Letters).Handlers(ctx, dlq.Filter{IDs: unassigned[queue]})
 			for _, handler := range handlers {
+				if hasFound && handler != f.Consumer {
+					continue
+				}
 				hints = append(hints, advice.Textf("a poison queue has left letters of handler %q that belong to no consumer, "+
 					"so --consumer does not choose them. Choose them with the flags of this command instead: %s",
 					handler, advice.DLQList.Flag("--queue", queue).Flag("--header", wire.PoisonHandler+"="+handler)))

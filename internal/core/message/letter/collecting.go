@@ -35,7 +35,12 @@ type Route struct {
 	// RoutingKey is the key with which it first reached a queue, unless KeyUnknown is set.
 	RoutingKey string
 	KeyUnknown bool
+	// ExpiredThere: the TTL of the letter ended in Queue, and no consumer is known to have failed.
+	ExpiredThere bool
 }
 
 // Routes returns the routes of letters by their IDs. Letters of other brokers than RabbitMQ have none.
 type Routes func(ctx context.Context, ids []int64) (map[int64]Route, error)
+
+// NoQueue is why a letter without a queue stays. It is a key of the redrive plan's reasons.
+const NoQueue = "it is not known in which queue it died: edit it, and give it its queue"

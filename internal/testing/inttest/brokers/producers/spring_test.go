@@ -86,6 +86,7 @@ func TestSpringGetsItsRepliesAndReadsOurEvents(t *testing.T) {
 			}
 		})
 	}
+	t.Run("letters", func(t *testing.T) { testLetters(t, spring) })
 	t.Run("Kafka", func(t *testing.T) { testKafka(t, spring) })
 }
 

@@ -8,13 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.springframework.amqp.core.BindingBuilder;
 import org.springframework.amqp.core.DirectExchange;
 import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.rabbit.config.RetryInterceptorBuilder;
 import org.springframework.amqp.rabbit.connection.CachingConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitAdmin;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
+import org.springframework.amqp.rabbit.retry.MessageRecoverer;
+import org.springframework.amqp.rabbit.retry.RejectAndDontRequeueRecoverer;
+import org.springframework.amqp.rabbit.retry.RepublishMessageRecoverer;
 import org.springframework.jms.connection.SingleConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.converter.JacksonJsonMessageConverter;
@@ -62,6 +68,7 @@ public class Spring {
         var login = job.broker.getUserInfo().split(":", 2);
         switch (job.template) {
             case "rabbit" -> rabbit(job, values);
+            case "listener" -> fail(job, values);
             case "activemq" -> jms(job, values,
                 new org.apache.activemq.ActiveMQConnectionFactory(login[0], login[1], url));
             case "artemis" -> jms(job, values,
@@ -121,6 +128,41 @@ public class Spring {
 
         var id = correlation != null ? correlation : sent[0].getJMSMessageID();
         return template.receiveSelectedAndConvert(job.replies(), "JMSCorrelationID = '" + id + "'");
+    }
+
+    /** Runs a listener that fails until Spring has given up job.count messages. */
+    static void fail(Job job, List<String> values) throws InterruptedException {
+        var connection = new CachingConnectionFactory(job.broker);
+        MessageRecoverer recoverer = job.pattern.equals("republish")
+            ? new RepublishMessageRecoverer(new RabbitTemplate(connection), "errors")
+            : new RejectAndDontRequeueRecoverer();
+        var givenUp = new LinkedBlockingQueue<String>();
+        MessageRecoverer recording = (message, cause) -> {
+            try {
+                recoverer.recover(message, cause);
+            } finally {
+                givenUp.add(message.getMessageProperties().getMessageId());
+            }
+        };
+
+        var listener = new SimpleMessageListenerContainer(connection);
+        listener.setQueueNames(job.queue);
+        listener.setReceiveTimeout(50); // stop waits that long
+        listener.setAdviceChain(RetryInterceptorBuilder.stateless()
+            .maxRetries(1).backOffOptions(1, 1, 1).recoverer(recording).build());
+        listener.setMessageListener(message -> {
+            throw new IllegalStateException("card declined");
+        });
+
+        try {
+            listener.start();
+            while (values.size() < job.count) {
+                values.add(describe(givenUp.poll(TIMEOUT, TimeUnit.MILLISECONDS)));
+            }
+        } finally {
+            listener.stop();
+            connection.destroy();
+        }
     }
 
     static void rabbit(Job job, List<String> values) {
