@@ -186,6 +186,26 @@ func TestALetterThatWasSentIsNotOfferedAgain(t *testing.T) {
 	}
 }
 
+func TestAnEmptySearchNamesADiscardedMatch(t *testing.T) {
+	s := newShop(t)
+	s.die(1, "broken", `{"to":"ada@example.com"}`, nil)
+	_, err := s.letters.Discard(t.Context(), dlq.Filter{All: true}, dlq.Note{Who: "ada", Why: "a test order"})
+	s.must(err)
+
+	_, text := s.get(s.page("").URL + "letters?text=ada@example.com")
+	testkit.Says(t, text, "Letter 1 matches, but it is discarded")
+}
+
+func TestARunThatOnlyResolvesSaysSo(t *testing.T) {
+	s := newShop(t)
+	_, err := s.db.Exec(`INSERT INTO sekali_runs (id, state, details, begun_at, changed_at)
+		VALUES ('r', 'done', '{"run":{"run":"r","looked":1,"resolved":1}}', now(), now())`)
+	s.must(err)
+
+	_, text := s.get(s.page("").URL + "redrive?id=r")
+	testkit.Says(t, text, "1 letter resolved")
+}
+
 func TestLettersShowTheTypeOfTheirMessage(t *testing.T) {
 	testkit.FullOnly(t)
 	s := newShop(t)

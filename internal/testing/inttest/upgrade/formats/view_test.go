@@ -3,6 +3,7 @@ package formats
 import (
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +44,9 @@ func (r recording) compareView(t *testing.T, now shop.View) {
 			if !ok && slices.Contains(removed[strings.Fields(name)[0]], field) {
 				continue
 			}
+			if strings.HasPrefix(name, "letter-action") && field == "Detail" && is != was {
+				is = addedWords.ReplaceAllString(is, "")
+			}
 			if r.backdated && is != was { // the times of a stored message are binary, so they were not moved
 				is = string(backdate([]byte(is)))
 			}
@@ -52,6 +56,9 @@ func (r recording) compareView(t *testing.T, now shop.View) {
 		}
 	}
 }
+
+// addedWords are not stored in the audit log: its reader adds the counts of a run, and the keys of letters.
+var addedWords = regexp.MustCompile(`^(?:\d+ letters? (?:sent|resolved|parked)[,:] )+| \(\d+ is [^)]*\)`)
 
 // removed has the recorded fields that the API no longer has, by the kind of their object.
 var removed = map[string][]string{
