@@ -116,7 +116,7 @@ func TestAnOperatorRunsAnOrdersRetryAndCancelsItsTimer(t *testing.T) {
 		declining.asks = true
 		declining.call(cancel...).wants(exitFailed, `This deletes timer 1 ("pay-4711"`, "nothing was done")
 		s.call(cancel...).wants(exitDone, "is cancelled")
-		s.call(cancel...).wants(exitFailed, "already sent")
+		s.call(cancel...).wants(exitFailed, "ada has cancelled it")
 		s.call("timers", "list").wants(exitDone, "No timer was found")
 
 		s.call("explain", "expire-4711").wants(exitDone, "timer cancel", "ada")

@@ -27,10 +27,31 @@ func retryGone(ref Ref) error {
 		"If it has failed again, it has a new ID or is a dead letter", ref, ErrGone)
 }
 
-// timerGone cannot tell the cases apart, because neither the relay nor a handler's Cancel leaves a record.
-func timerGone(ref Ref) error {
-	return system.Refusef("timer %s %w: it was already sent, or someone else has removed it, or there was no such timer",
+// timerGone says why a database has no such timer. Only an operator's cancellation leaves a record: the relay and a
+// handler's Cancel leave none.
+func (d *database) timerGone(ctx context.Context, ref Ref) error {
+	if who, why, found := d.cancellation(ctx, ref); found {
+		return system.Refusef("timer %s %w: %s has cancelled it, with the reason %q", ref, ErrGone, who, why)
+	}
+
+	return system.Refusef("timer %s %w: it was already sent, or its service has cancelled it, or there was no such timer",
 		ref, ErrGone)
+}
+
+// cancellation finds the audit entry that has ended a timer. An audit log that cannot be read has none.
+func (d *database) cancellation(ctx context.Context, ref Ref) (who, why string, found bool) {
+	log, err := d.table(ctx, "inbox", "sekali_actions")
+	if err != nil || log == nil || ref.InOutbox {
+		return "", "", false
+	}
+
+	err = log.Read(ctx, func(q *sqldb.Tx) {
+		found = q.One([]any{&who, &why},
+			"SELECT who, why FROM "+log.Schema+"sekali_actions WHERE action = ? AND detail LIKE ? ORDER BY id DESC LIMIT 1",
+			audit.ActionTimerCancel, timerDetailStart(ref)+"%")
+	})
+
+	return who, why, found && err == nil
 }
 
 // Result says what a change has done.
@@ -134,13 +155,13 @@ func changeTimer(
 		return res, err
 	}
 	if c.later == nil {
-		return res, timerGone(ref)
+		return res, c.timerGone(ctx, ref)
 	}
 
 	err = c.write(ctx, c.laterTable(), func(q *sqldb.Tx) (err error) {
 		row, found := c.timerRow(q, ref, 0)
 		if !found {
-			return timerGone(ref)
+			return system.Refusef("%w", ErrGone)
 		}
 
 		t := c.newTimer(row, nil)
@@ -157,6 +178,9 @@ func changeTimer(
 
 		return err
 	})
+	if errors.Is(err, ErrGone) { // the audit log is read outside the transaction, whose snapshot may be older
+		err = c.timerGone(ctx, ref)
+	}
 	if err != nil {
 		return Result[Timer]{}, err
 	}
@@ -237,8 +261,10 @@ func (r Retry) auditDetail() string {
 		Ref{InOutbox: r.Ref.InOutbox, ID: r.Ref.ID}, r.Queue, r.Attempts+1, r.Due.Format(time.RFC3339))
 }
 
+func timerDetailStart(ref Ref) string { return fmt.Sprintf("timer %d named ", ref.ID) }
+
 func (t Timer) auditDetail() string {
-	detail := fmt.Sprintf("timer %d named %.255q, to %.255q, was due at %s", t.Ref.ID, t.Name, t.Topic, t.Due.Format(time.RFC3339))
+	detail := timerDetailStart(t.Ref) + fmt.Sprintf("%.255q, to %.255q, was due at %s", t.Name, t.Topic, t.Due.Format(time.RFC3339))
 
 	// The row is about to go, so only this entry can lead from the message that has scheduled the timer to its end.
 	if t.CauseKey != "" {

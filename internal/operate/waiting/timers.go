@@ -70,7 +70,7 @@ func OpenTimer(ctx context.Context, s *system.System, ref Ref, detail Detail) (t
 		return t, err
 	}
 	if d.later == nil {
-		return t, timerGone(ref)
+		return t, d.timerGone(ctx, ref)
 	}
 
 	var row outboxrow.Waiting
@@ -80,7 +80,7 @@ func OpenTimer(ctx context.Context, s *system.System, ref Ref, detail Detail) (t
 	case err != nil:
 		return t, d.Explained(err)
 	case !found:
-		return t, timerGone(ref)
+		return t, d.timerGone(ctx, ref)
 	}
 
 	return d.newTimer(row, &detail), nil

@@ -197,6 +197,7 @@ func TestAnOperatorRunsARetryAndCancelsATimer(t *testing.T) {
 	b.press("Cancel permanently")
 	b.sees("timer cancel")
 	b.fits("timer-cancelled")
+	w.page("timer?id=1", http.StatusNotFound, "ada has cancelled it", "fixed in 1.4")
 
 	// The other timer fires while its page is open. The cancelled timer was due first, so it would have fired, too.
 	b.click("remind/order-4712")
