@@ -148,7 +148,7 @@ func TestTheConsoleReplaysOnlyWhatItsPageHasCompared(t *testing.T) {
 	if page := v.sees("missing?began=orders.stock", http.StatusOK); strings.Contains(page, `class="notice`) {
 		t.Errorf("the address has made a notice:\n%s", page)
 	}
-	if form := v.form("missing?since=2h+ago", "Replay", ""); strings.Contains(form, "ago") {
+	if form := v.form("missing?since=2h+ago", "Replay", ""); !strings.Contains(form, "&since=20") {
 		t.Errorf("the form has a relative time: %s", form)
 	}
 	v.sees(v.form("missing", "Replay", "last=stock%3D50001"), http.StatusConflict, "also lacks older messages")

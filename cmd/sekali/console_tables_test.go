@@ -47,7 +47,16 @@ func found(t *testing.T, page, pattern string) string {
 // submit returns the request of a page's form: its hidden fields, and more.
 func submit(t *testing.T, page, action, more string) string {
 	t.Helper()
-	form := found(t, page, `(?s)action="`+action+`">(.*?)</form>`)
+	var form string
+	for part := range strings.SplitSeq(page, "</form>") {
+		if form == "" && strings.Contains(part, `action="`+action+`">`) { // the form's own action, or a button's
+			form = part
+		}
+	}
+	if form == "" {
+		t.Fatalf("no form posts to %s:\n%s", action, page)
+	}
+
 	fields := make(url.Values)
 	for _, m := range regexp.MustCompile(`type="hidden" name="(.*?)" value="(.*?)"`).FindAllStringSubmatch(form, -1) {
 		fields.Add(m[1], m[2])

@@ -3,8 +3,6 @@ package console
 import (
 	"context"
 	"crypto/rand"
-	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
@@ -13,10 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/action"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
-	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // change is what a form does. It has either once and page, or steps.
@@ -29,6 +23,10 @@ type change struct {
 	// steps makes a change of several transactions, and returns the next page. A repeat calls it again, with what is
 	// committed already: see action.Action.
 	steps func(h *Handler, r *http.Request, note dlq.Note, done action.Record) (next string, err error)
+
+	// savesEdits says that it stores the fields that a page has filled in. Any other change refuses a form in which one
+	// of them was edited, because it would act on the old content.
+	savesEdits bool
 }
 
 // changes by the last part of the path that a form is sent to.
@@ -37,7 +35,7 @@ var changes = map[string]change{
 	"resume": {steps: (*Handler).resume},
 	"cancel": {once: (*Handler).cancelRun, page: sameRow("redrive")},
 	"set":    {steps: (*Handler).setState},
-	"edit":   {once: (*Handler).edit, page: sameRow("letter")},
+	"edit":   {once: (*Handler).edit, page: sameRow("letter"), savesEdits: true},
 
 	"resolve": {steps: (*Handler).resolve},
 	"refused": {once: (*Handler).changeRefused, page: fixed("outbox")},
@@ -72,14 +70,24 @@ func sameRow(page string) func(url.Values) string {
 
 // change makes a change if the request is authorized, at most once, and leads to a page with its result.
 func (h *Handler) change(w http.ResponseWriter, r *http.Request, c change) {
+	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
+	malformed := parseForm(r) // first, so that each refusal can show what was typed
 	who, err := h.operator(r)
 	if err != nil {
 		h.fail(w, r, http.StatusForbidden, unchanged(err))
 		return
 	}
-	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
-	if err := parseForm(r); err != nil {
-		h.fail(w, r, http.StatusBadRequest, err)
+	if malformed != nil {
+		h.fail(w, r, http.StatusBadRequest, malformed)
+		return
+	}
+	h, err = h.forRequest(r, route(r))
+	if err != nil {
+		h.fail(w, r, http.StatusServiceUnavailable, err)
+		return
+	}
+	if !c.savesEdits && hasEdits(r.PostForm) {
+		h.writeFailure(w, r, nil, unchanged(errUnsaved))
 		return
 	}
 
@@ -125,29 +133,4 @@ func actionID(r *http.Request, operator string) string {
 	}
 
 	return shown.Version(route(r), operator, choices.Encode())
-}
-
-// writeFailure answers an action that has not completed. done is the part of it that is committed.
-func (h *Handler) writeFailure(w http.ResponseWriter, r *http.Request, done action.Record, err error) {
-	status := http.StatusConflict
-	title := failureTitles[status]
-	_, unavailable := errors.AsType[system.Unknown](err)
-
-	switch {
-	case errors.Is(err, sqldb.ErrUnconfirmed):
-		title = "The change may have been made"
-		err = fmt.Errorf("%w. Reload this page to submit the form again: the action takes effect only once", err)
-	case len(done) > 0:
-		title = "Only a part of the action was done"
-	case unavailable && errors.Is(err, errUnchanged):
-		status = http.StatusServiceUnavailable
-		title = failureTitles[status]
-	case errors.Is(err, waiting.ErrGone):
-		h.write(w, r, status, gone(r, err))
-		return
-	case errors.Is(err, shown.ErrChanged):
-		title = "Nothing was done, because the page is out of date"
-	}
-
-	h.write(w, r, status, view{Name: "error", Title: title, Data: secret.Mask(err.Error()), Result: resultOf(done)})
 }

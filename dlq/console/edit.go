@@ -25,11 +25,11 @@ type editForm struct {
 	IsText  bool   // the body can be edited
 	Body    string
 	Headers string   // one a line, as name=value
-	Queues  []string // that it can go to
+	Queues  []string // that it can go to, besides its own
 }
 
 func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error) {
-	f := &editForm{Version: version(l), Queues: []string{l.Queue}}
+	f := &editForm{Version: version(l)}
 	f.Headers = letters.HeaderLines(l.Message)
 	f.IsText = len(l.Message.Body) <= shownBody && input.FitsField(l.Message.Body)
 	if f.IsText {
@@ -44,7 +44,7 @@ func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error
 			name = id.Name
 		}
 		returnsUnchanged := !strings.ContainsAny(name, "\r\n") && input.FitsField([]byte(name))
-		if name != "" && returnsUnchanged && (id.Host == l.VirtualHost || l.VirtualHost == "" || l.VirtualHost == "/") {
+		if name != "" && name != l.Queue && returnsUnchanged && (id.Host == l.VirtualHost || l.VirtualHost == "" || l.VirtualHost == "/") {
 			f.Queues = append(f.Queues, name)
 		}
 	}
@@ -90,7 +90,7 @@ func (h *Handler) readEdit(r *http.Request, l *dlq.Letter) (e dlq.Edit, err erro
 	e.ChangedAt = l.ChangedAt
 
 	switch queue := r.PostFormValue("queue"); {
-	case !input.Untouched(l.Queue, queue):
+	case queue != "" && !input.Untouched(l.Queue, queue):
 		e.Queue = queue
 	case l.Consumer == "" && h.mustMove(r.Context(), l): // naming its own queue again gives it a consumer
 		e.Queue = l.Queue
@@ -103,7 +103,7 @@ func (h *Handler) readEdit(r *http.Request, l *dlq.Letter) (e dlq.Edit, err erro
 	}
 	if e.Body != nil {
 		if broken := letters.BreaksJSON(l.Message.Body, e.Body); broken != nil {
-			return e, fmt.Errorf("the new body is not valid JSON (%w). Go back to correct it, or use sekali dlq edit", broken)
+			return e, fmt.Errorf("the new body is not valid JSON (%w). Correct it, or use sekali dlq edit", broken)
 		}
 	}
 

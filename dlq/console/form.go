@@ -7,7 +7,59 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 )
+
+// A field that its page fills in, such as a letter's body, has a hidden field with this prefix and the digest of that
+// content. So an edit shows in the form itself, also after someone else has changed the letter.
+const initialPrefix = "initial-"
+
+// digest is equal for a text and for what a browser returns of it if no one edits it.
+func digest(text string) string { return shown.Version(input.Typed(text)) }
+
+func isEdited(form url.Values, name string) bool {
+	initial := form.Get(initialPrefix + name)
+
+	return initial != "" && form.Has(name) && initial != digest(form.Get(name))
+}
+
+func hasEdits(form url.Values) bool {
+	return slices.ContainsFunc(textFields, func(field typedText) bool { return isEdited(form, field.name) })
+}
+
+var errUnsaved = errors.New("your changes to the message are not saved. Save them first, or drop them")
+
+// typedText is what an operator has typed or chosen in one field.
+type typedText struct {
+	name        string
+	Label, Text string
+}
+
+// textFields are the fields of all changing forms, apart from their boxes.
+var textFields = []typedText{
+	{name: "why", Label: "Reason"}, {name: "body", Label: "Body"}, {name: "answer", Label: "Answer"},
+	{name: "headers", Label: "Headers"}, {name: "queue", Label: "Target queue"},
+}
+
+// typedTexts returns what an operator would have to type again.
+func typedTexts(form url.Values) (all []typedText) {
+	if !form.Has("why") { // such a form has only hidden fields
+		return nil
+	}
+
+	for _, field := range textFields {
+		field.Text = form.Get(field.name)
+		beganEmpty := !form.Has(initialPrefix + field.name)
+		if isEdited(form, field.name) || (beganEmpty && strings.TrimSpace(field.Text) != "") {
+			all = append(all, field)
+		}
+	}
+
+	return all
+}
 
 var errNoID = errors.New(`field "pick" is not an id: load the page again`)
 

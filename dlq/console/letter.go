@@ -35,10 +35,28 @@ type letterPage struct {
 	Passed  string      // warns about the order of its lane
 	Gap     *groups.Gap // that it leaves in an ordered group
 
+	CallIsResolved bool // it has died of an uncertain call, whose result is known by now
+
 	CollectedFrom string
 	Move          *dlq.Move     // nil if no edit has changed its queue
 	FailsAgain    string        // why a redrive alone does not help
 	KeyChanges    []advice.Text // warn that a redrive would change its routing key
+}
+
+// hasNoUncertainCall is false unless the calls in the letter's own database could be read.
+func (p *letterPage) hasNoUncertainCall(s *system.System) bool {
+	hasLedger := slices.ContainsFunc(s.Databases, func(d system.Database) bool { return d.Name == p.Inbox && d.Calls != nil })
+	if !hasLedger || p.Key == "" || len(p.Unknown) > 0 {
+		return false
+	}
+
+	for _, call := range p.Calls {
+		if call.State == "uncertain" {
+			return false
+		}
+	}
+
+	return true
 }
 
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
@@ -80,6 +98,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
 	p.Trace = trace.Read(ctx, everywhere, l.Key, cmp.Or(chain, own, l.Key), system.RowLimit)
+	p.CallIsResolved = p.CallIsInDoubt() && p.hasNoUncertainCall(everywhere)
 	if l.State != dlq.Resolved {
 		if p.Gap, err = groups.GapOf(ctx, h.system, l); err != nil {
 			p.Unknown, err = append(p.Unknown, system.Unknown{Kind: system.PartOrdering, Err: err}), nil

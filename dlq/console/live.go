@@ -76,6 +76,16 @@ func (p *progress) Cause() string {
 	return errortext.RunReason(p.Reason).WithoutAdvice()
 }
 
+// NewestError returns the kind of its letters, or nil. An error that calls a result unknown is left out unless letters
+// have failed again: such letters are redriven once an operator has found out the result.
+func (p *progress) NewestError() *dlq.Kind {
+	if p.Kind == nil || (p.Back == 0 && errortext.Failure(p.Kind.Error).Uncertain()) {
+		return nil
+	}
+
+	return p.Kind
+}
+
 // Results returns how many letters have one.
 func (p *progress) Results() int64 { return p.Processed + p.Back }
 

@@ -54,7 +54,7 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 		return "", err
 	}
 	if doubt != nil && r.PostFormValue("anyway") == "" {
-		return "", advice.Errorf("a missing message can still come: %s. Wait, or go back and confirm the skip", doubt)
+		return "", advice.Errorf("a missing message can still come: %s. Wait, or confirm the skip", doubt)
 	}
 
 	return "./", private.Of(store).Start(r.Context(), gap.Consumer, group, number, note)

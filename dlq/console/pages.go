@@ -176,7 +176,9 @@ func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	return view{Name: "redrive", In: h.table, Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Abandoned()}, nil
+	refresh := p.State == dlq.Running && !p.Abandoned() && r.FormValue("refresh") != "off"
+
+	return view{Name: "redrive", In: h.table, Title: "Redrive", Data: p, Refresh: refresh}, nil
 }
 
 func (h *Handler) actions(ctx context.Context, r *http.Request) (view, error) {

@@ -57,7 +57,7 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		}
 		if r.PostFormValue("anyway") == "" {
 			return c, errors.New("nothing was sent: as a new message, this event may be processed a second time. " +
-				"To allow that, go back and tick the box")
+				"To allow that, tick the box")
 		}
 		c.Filter.Verdicts = []dlq.Verdict{dlq.Conflict} // no page offers it for another verdict
 	}
@@ -66,7 +66,7 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		return c, err
 	}
 	if checked.Repeats != "" && r.PostFormValue("anyway") == "" {
-		return c, fmt.Errorf("nothing was sent: %s. Load the letter again, or go back and confirm that it may be processed a second time", checked.Repeats)
+		return c, fmt.Errorf("nothing was sent: %s. To send it anyway, confirm that it may be processed a second time", checked.Repeats)
 	}
 	if r.PostForm.Has("pick") && checked.Plan.Looked < int64(len(f.IDs)) {
 		return c, fmt.Errorf("nothing was sent: only %d of the %s can be redriven here. Select waiting letters of this "+
@@ -103,7 +103,7 @@ func (h *Handler) offeredPlan(ctx context.Context, f dlq.Filter) (letters.Prefli
 func checkWithoutSekali(r *http.Request, offered letters.Preflight) error {
 	if r.PostFormValue("option") != "accept-unknown" {
 		return errors.New("nothing was sent: no consumer of this queue is registered, so these letters may have been " +
-			"processed. Go back, and confirm that you have checked that")
+			"processed. Confirm that you have checked that")
 	}
 	if r.PostForm.Has("pick") && len(offered.KeyChanges) > 0 { // the list shows no plan
 		return fmt.Errorf("nothing was sent: %s. To send them anyway, open each letter, or redrive their whole queue",

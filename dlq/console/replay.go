@@ -28,6 +28,7 @@ type replayPage struct {
 
 	Missing    []reconcile.MissingMessage
 	Since      string // as it was typed
+	Mistake    string // in Since
 	From       string // Since as an absolute time, for the form of a replay
 	Reconciled int
 	Unusable   string // why nothing can be compared
@@ -56,13 +57,16 @@ func periodOf(r *http.Request) (sel reconcile.Selection, err error) {
 
 // reconcile answers: what was sent, and has not arrived?
 func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) {
+	p := &replayPage{Since: r.FormValue("since"), Reconciled: reconciled}
+	v := view{Name: "replay", Title: "Missing messages", Data: p}
 	sel, err := periodOf(r)
 	if err != nil {
-		return view{Name: "error", Status: http.StatusBadRequest, Title: "Since when?", Data: err.Error()}, nil //nolint:nilerr // the page shows it
+		p.Mistake = err.Error()
+		v.Status = http.StatusBadRequest
+		return v, nil //nolint:nilerr // the page shows it
 	}
 	sel.Newest = reconciled
 
-	p := replayPage{Since: r.FormValue("since"), Reconciled: reconciled}
 	if !sel.Since.IsZero() {
 		p.From = sel.Since.UTC().Format(time.RFC3339Nano)
 	}
@@ -78,7 +82,7 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 		p.Unusable, err = secret.Mask(err.Error()), nil
 	}
 
-	return view{Name: "replay", Title: "Missing messages", Data: p}, err
+	return v, err
 }
 
 var errUnpaired = errors.New("this console does not know which outbox belongs to which inbox: use sekali console")

@@ -1,11 +1,12 @@
 // Without this script, the browser loads the page again and again instead.
 const live = document.querySelector("[data-live]");
 if (live) {
+  const reload = () => { if (!document.querySelector("[name=why]")?.value) location.reload(); };
   const stream = new EventSource(live.dataset.live);
   stream.onmessage = (event) => { live.innerHTML = event.data; };
-  stream.addEventListener("done", () => location.reload());
+  stream.addEventListener("done", () => { stream.close(); reload(); });
   stream.onerror = () => {
-    if (stream.readyState === EventSource.CLOSED) setTimeout(() => location.reload(), 3000);
+    if (stream.readyState === EventSource.CLOSED) setTimeout(reload, 3000);
   };
 }
 
@@ -67,6 +68,12 @@ if (overview) {
     timer = setTimeout(refresh, every);
   };
 
+  // A refused form comes back with its text in attributes, which morph would remove. A value that is assigned stays.
+  for (const field of overview.querySelectorAll("input:not([type=hidden])")) {
+    if (field.type === "text") field.value = field.value;
+    else field.checked = field.checked;
+  }
+
   document.documentElement.classList.add("live");
   document.addEventListener("visibilitychange", refresh);
   setInterval(checkAge, 1000);
@@ -113,7 +120,7 @@ function morph(old, fresh) {
 // their versions: what was typed for one must never be sent for another. What holds a form needs a data-key.
 function key(node) {
   if (node.nodeName === "FORM") {
-    const hidden = [...node.querySelectorAll("[type=hidden]")].filter((field) => !isActionID(field));
+    const hidden = [...node.querySelectorAll("[type=hidden]")].filter((field) => !isActionID(field) && field.name !== "on-page");
     return JSON.stringify([node.getAttribute("action"), hidden.map((field) => [field.name, field.value])]);
   }
   if (node.nodeName === "INPUT") return `INPUT ${node.type} ${node.name}`;

@@ -57,13 +57,23 @@ func TestAnEditInTheBrowserLeavesAllOtherBytes(t *testing.T) {
 			want.Message.Body = []byte(c.body + "!")
 			b.wantLetter(want)
 		}
+
+		// No other button takes the untouched fields for a correction.
+		if state == dlq.Waiting {
+			b.press("Park")
+		} else {
+			b.press("Reopen")
+		}
+		if b.letter(id).State == state {
+			t.Errorf("%q: %s", c.body, evaluate[string](b, "document.body.innerText"))
+		}
 	}
 }
 
-func (b *tab) letter(id int64) *dlq.Letter {
-	b.Helper()
-	l, err := b.letters.Get(b.Context(), id)
-	b.must(err)
+func (s *shop) letter(id int64) *dlq.Letter {
+	s.Helper()
+	l, err := s.letters.Get(s.Context(), id)
+	s.must(err)
 
 	return l
 }

@@ -29,7 +29,7 @@ func TestEnterChangesNothing(t *testing.T) {
 	ctx := browser(t)
 	e := &enterer{tab: &tab{ctx: ctx, shop: &shop{T: t}}, posts: make(chan post, 100), routes: make(map[string]bool)}
 	var pages []string
-	for _, console := range []string{troubledShop(t), troubledWarehouse(t)} {
+	for _, console := range []string{troubledShop(t).page("ada").URL, troubledWarehouse(t).url} {
 		pages = append(pages, e.pagesWithForms(gate(t, console, e.intercept))...)
 	}
 
@@ -45,9 +45,9 @@ func TestEnterChangesNothing(t *testing.T) {
 	}
 }
 
-// troubledShop returns a console with letters in each state that has buttons, redrives that need an operator, uncertain
+// troubledShop returns a shop with letters in each state that has buttons, redrives that need an operator, uncertain
 // calls, a refused message, and letters that are not collected.
-func troubledShop(t *testing.T) (console string) {
+func troubledShop(t *testing.T) *shop {
 	s := newShop(t)
 	s.die(3, "broken", "{}", nil)
 	note := dlq.Note{Who: "bob", Why: "a test"}
@@ -66,12 +66,12 @@ func troubledShop(t *testing.T) (console string) {
 	testkit.Exec(t, s.db, `INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason)
 		VALUES ('label-1', 'courier.booked', 1, '', '{}', now(), now(), 'no queue is bound')`)
 
-	return s.page("ada").URL
+	return s
 }
 
-// troubledWarehouse returns a console with a retry, a timer, an ordered group that waits, a lost message, and a paused
+// troubledWarehouse returns a service with a retry, a timer, an ordered group that waits, a lost message, and a paused
 // consumer.
-func troubledWarehouse(t *testing.T) (console string) {
+func troubledWarehouse(t *testing.T) *warehouse {
 	w := newWarehouse(t, "the warehouse answered with status 503")
 	w.reserve("reserve-1", "order-4711", nil)
 	w.remind("order-4711")
@@ -92,7 +92,7 @@ func troubledWarehouse(t *testing.T) (console string) {
 	_, err = w.app.Inbox().Change(t.Context(), consumers[0].Name, inbox.Change{Paused: new(true)}, note)
 	w.must(err)
 
-	return w.url
+	return w
 }
 
 // changingRoutes reads the keys of the console's map of changes, which no other package can see.
@@ -131,7 +131,7 @@ func (e *enterer) intercept(w http.ResponseWriter, r *http.Request, _ http.Handl
 const changingForms = `[...document.querySelectorAll("form[method=post]")]`
 
 // pagesWithForms follows the links of a console, and returns enough pages to show each of its changing forms.
-func (e *enterer) pagesWithForms(console string) (pages []string) {
+func (b *tab) pagesWithForms(console string) (pages []string) {
 	seen := make(map[string]bool)
 	isNew := func(name string) bool {
 		was := seen[name]
@@ -140,15 +140,15 @@ func (e *enterer) pagesWithForms(console string) (pages []string) {
 	}
 
 	for todo := []string{console}; len(todo) > 0; todo = todo[1:] {
-		e.do("open "+todo[0], chromedp.Navigate(todo[0]))
-		for _, link := range evaluate[[]string](e.tab, `[...document.links].map((a) => a.href)`) {
+		b.do("open "+todo[0], chromedp.Navigate(todo[0]))
+		for _, link := range evaluate[[]string](b, `[...document.links].map((a) => a.href)`) {
 			if strings.HasPrefix(link, console) && isNew(sortOfPage(link)) {
 				todo = append(todo, link)
 			}
 		}
 
 		hasNewForm := false
-		for _, form := range evaluate[[]string](e.tab, changingForms+`.map((form) =>
+		for _, form := range evaluate[[]string](b, changingForms+`.map((form) =>
 			location.pathname + [...form.elements].map((field) => field.name + (field.matches("button") ? field.textContent : "")))`) {
 			hasNewForm = isNew(form) || hasNewForm
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -137,6 +138,9 @@ func (b *tab) resolveCalls() {
 	b.fits("calls")
 	b.press("Resolve selected")
 	b.sees("Done")
+	if evaluate[bool](b, shows(errortext.Uncertain)) {
+		b.Error("the result of a resolved call still says that it is unknown")
+	}
 
 	b.click("Calls")
 	b.sees("shop: 2 uncertain calls")
