@@ -3,6 +3,7 @@ package health
 import (
 	"slices"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -22,6 +23,18 @@ func (h Health) Concerns(p problem.Problem, q queues.Queue) bool {
 		return p.Service == "" || p.Service == q.Service
 	default:
 		return p.Kind == problem.KindCopy || p.Kind == problem.KindRecovering // both withhold the database's work
+	}
+}
+
+// markStalled finds the consumers that send heartbeats but stand still, as they do without their broker.
+func (h *Health) markStalled() {
+	var problems problem.List
+	h.runs(&problems)
+	stalls := slices.DeleteFunc(problems, func(p problem.Problem) bool { return p.Kind != problem.KindStalled })
+
+	for i, q := range h.Queues {
+		concerns := func(p problem.Problem) bool { return h.Concerns(p, q) }
+		h.Queues[i].Stalled = q.State == dlq.Runs && slices.ContainsFunc(stalls, concerns)
 	}
 }
 

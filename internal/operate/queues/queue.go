@@ -48,6 +48,8 @@ type Queue struct {
 	Former string
 	// Untouched says that messages wait, and its running consumer takes none.
 	Untouched bool
+	// Stalled says that its consumer counts as running, while a stall of the consumer or of its service is a Problem.
+	Stalled bool `json:"-"`
 	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
 	Observes bool
 	// PauseVersion is the version of its consumer's row with the pause that Since and Why describe, see package shown.
@@ -166,7 +168,8 @@ func (q Queue) KnownState() dlq.ConsumerState {
 	return q.State
 }
 
-// ShownState is KnownState for people. It does not call a consumer running that leaves its topic to another program.
+// ShownState is KnownState for people. It does not call a consumer running that stands still, or leaves its topic to
+// another program.
 func (q Queue) ShownState() dlq.ConsumerState {
 	switch {
 	case q.HandBack != nil && q.HandBack.Done && q.State != dlq.PausedByOperator:
@@ -177,6 +180,8 @@ func (q Queue) ShownState() dlq.ConsumerState {
 		return "moved"
 	case q.State == dlq.Runs && q.WaitsAsPlanned():
 		return "waiting"
+	case q.Stalled:
+		return "stalled"
 	}
 
 	return q.KnownState()
