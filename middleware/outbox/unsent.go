@@ -14,20 +14,21 @@ import (
 
 // Unsent is a message of an outbox that is not sent yet. Its fields are:
 //
-//	Topic      string
-//	EventID    string
-//	WrittenAt  time.Time
-//	SendAt     time.Time // when it will be sent, if it is scheduled
-//	Behind     bool      // it waits behind the retry of an earlier message of its group
-//	Group      string    // that group
-//	BlockedBy  string    // the key of that earlier message, in stored form
-//	Attempts   int       // the failed attempts of a retry
-//	LastError  string    // why the last attempt failed
-//	Aside      int64     // its ID, if it was set aside
-//	Withheld   bool      // it waits for an operator's decision about a copy of the database
-//	Key        string    // in stored form, if it waits for a retry
-//	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
-//	Correlated bool      // it has the correlation ID that was looked for, but another message caused it
+//	Topic        string
+//	EventID      string
+//	WrittenAt    time.Time
+//	SendAt       time.Time // when it will be sent, if it is scheduled
+//	Behind       bool      // it waits behind the retry of an earlier message of its group
+//	Group        string    // that group
+//	BlockedBy    string    // the key of that earlier message, in stored form
+//	Attempts     int       // the failed attempts of a retry
+//	LastError    string    // why the last attempt failed
+//	FirstFailure time.Time // when the first attempt failed
+//	Aside        int64     // its ID, if it was set aside
+//	Withheld     bool      // it waits for an operator's decision about a copy of the database
+//	Key          string    // in stored form, if it waits for a retry
+//	Causes       string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
+//	Correlated   bool      // it has the correlation ID that was looked for, but another message caused it
 type Unsent = letter.Unsent
 
 // Unsent returns the messages that are not sent yet and have this event_id or correlation_id, or that the message with

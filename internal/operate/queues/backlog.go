@@ -122,9 +122,9 @@ func shownName(host string, status dlq.Status, all []dlq.Status) string {
 	}
 
 	ownsBareName := func(other dlq.Status) bool {
-		return other.BrokerName == "" && other.Queue == wire.QueueName(host, id.Name)
+		return TraitsOf(other).VirtualHosts && other.Queue == wire.QueueName(host, id.Name)
 	}
-	if status.BrokerName == "" && slices.ContainsFunc(all, ownsBareName) {
+	if TraitsOf(status).VirtualHosts && slices.ContainsFunc(all, ownsBareName) {
 		return id.Hosted()
 	}
 

@@ -40,7 +40,7 @@ var notAKind = map[string][]string{
 
 	// A name is printed, or is part of a queue's name.
 	"internal/operate/letters": {`k.Broker != ""`},
-	"internal/operate/queues":  {`status.BrokerName != ""`, `broker == ""`},
+	"internal/operate/queues":  {`broker == ""`},
 }
 
 var (
