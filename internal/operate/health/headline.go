@@ -103,7 +103,7 @@ func (h Health) verdict() string {
 	switch {
 	case len(all) > 0:
 		return h.summary(all)
-	case !h.Healthy(), len(h.Unasked()) > 0:
+	case !h.Healthy(), len(h.Unasked()) > 0, slices.ContainsFunc(h.Queues, mayHoldMore):
 		return "No known problems"
 	case h.empty():
 		return "No consumers yet, so no queue was checked"
@@ -113,6 +113,8 @@ func (h Health) verdict() string {
 
 	return "Healthy"
 }
+
+func mayHoldMore(q queues.Queue) bool { return q.Unacked().Partial }
 
 func (h Health) summary(all []problem.Problem) string {
 	take := func(kinds ...problem.Kind) (n int) {

@@ -4,6 +4,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 func TestANoticeIsGivenOnce(t *testing.T) {
@@ -29,5 +33,15 @@ func TestANoticeIsGivenOnce(t *testing.T) {
 	}
 	if headline := h.Headline(); !strings.HasSuffix(headline, "; 3 notices") {
 		t.Errorf("the headline is %q", headline)
+	}
+}
+
+func TestABacklogThatMayBeTooLowIsNotCalledHealthy(t *testing.T) {
+	for want, reports := range map[string][]history.UnackedReport{"Healthy": {{Process: "host/1"}}, "No known problems": nil} {
+		status := dlq.Status{Queue: "q", Consumer: "q", State: dlq.Runs, Broker: &dlq.Depth{Consumers: 1}}
+		h := Health{Queues: []queues.Queue{{Status: status, Backlog: history.Backlog{Unacked: reports}}}}
+		if got := h.Headline(); got != want {
+			t.Errorf("with the reports %v, the headline is %q, want %q", reports, got, want)
+		}
 	}
 }

@@ -26,7 +26,7 @@ func withoutQueue(s *system.System, f dlq.Filter, n int64) advice.Text {
 		"with %s", advice.Plural(n, "letter"), edit.Flag("--to", "QUEUE").Why())
 }
 
-// checkWaitQueues refuses letters whose only trace is that they expired in a queue that nobody reads. An application that
+// checkWaitQueues refuses letters whose only trace is that they expired in a queue without a consumer. An application that
 // publishes its retries to a wait queue leaves such letters. The TTL would pass them on, perhaps to several queues.
 func (p *Preflight) checkWaitQueues(routes []letter.Route) {
 	for _, t := range p.Targets {
