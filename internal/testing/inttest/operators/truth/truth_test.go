@@ -83,10 +83,13 @@ var faults = []fault{
 		},
 	},
 	{
-		name:    "pause before the start",
-		quick:   []setup{{watermill: true}},
-		prepare: func(s *system) { s.pause() },
-		strike:  func(s *system) truth { return pausedWith(s.fill()) },
+		name:  "pause before the start",
+		quick: []setup{{watermill: true}},
+		prepare: func(s *system) {
+			s.pause()
+			s.fill()
+		},
+		strike: func(*system) truth { return pausedWith(untakenOrders) },
 	},
 	{
 		name: "pause",
@@ -101,7 +104,8 @@ var faults = []fault{
 				return s.paused.Load()
 			})
 			left := probes - (s.orders.processed.Load() - earlierMessages)
-			return pausedWith(s.fill() + float64(left))
+			s.fill()
+			return pausedWith(untakenOrders + float64(left))
 		},
 	},
 	{
@@ -173,14 +177,13 @@ func (s *system) pause() {
 	}
 }
 
-// fill publishes orders that nothing takes, and returns their number.
-func (s *system) fill() float64 {
-	const orders = 12
-	for i := range orders {
+const untakenOrders = 12
+
+// fill publishes the orders that nothing takes.
+func (s *system) fill() {
+	for i := range untakenOrders {
 		s.publish(&s.orders, i, succeeds)
 	}
-
-	return orders
 }
 
 func pausedWith(orders float64) truth {
@@ -188,8 +191,10 @@ func pausedWith(orders float64) truth {
 }
 
 func fillAbandoned(s *system) truth {
+	s.fill()
+
 	return truth{
-		backlog: exactly(s.fill()), state: `^(absent|silent)$`, headline: `^2 consumers not running`, problem: `orders.* (absent|silent)`,
+		backlog: exactly(untakenOrders), state: `^(absent|silent)$`, headline: `^2 consumers not running`, problem: `orders.* (absent|silent)`,
 		blameless: blamesBroker + "|" + blamesDatabase, concernsAll: true, outage: true, noInstance: true,
 	}
 }
