@@ -26,8 +26,10 @@ rm tools/bench/{rivals,river,dbos}.go # peers run in the checkout, and the commi
 [ -e router/rabbit/marshaler_text.go ] || sed -i.bak -e '/rabbit[.]TextHeaders/d' -e '/router.rabbit"/d' tools/bench/watermill.go
 [ -e router/service/watermill_loss.go ] || sed -i.bak '/config[.]AllowLoss/d' tools/bench/watermill.go
 grep -qs 'func NoLane' router/service/*.go || sed -i.bak '/service[.]NoLane/d' tools/bench/watermill.go
-[ -d internal/transport/mill ] || rm tools/bench/watermill.go
-[ -d internal/core ] || sed -i.bak -E 's#(sekali/internal/)[a-z/]+/#\1#' tools/bench/*.go # its packages have no layers
+[ -e router/service/watermill.go ] || rm tools/bench/watermill.go
+for package in $(grep -ohE 'sekali/internal/[a-z/]+' tools/bench/*.go | sort -u | cut -d/ -f2-); do # it may be in another folder
+  [ -d "$package" ] || sed -i.bak "s#sekali/$package\"#sekali/$(find internal -type d -name "${package##*/}" | head -1)\"#" tools/bench/*.go
+done
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"
 echo "$PWD/bench"`
 

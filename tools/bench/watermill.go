@@ -17,7 +17,7 @@ import (
 // The rows are added here, because -against leaves this file out for a commit without service.Watermill.
 func init() {
 	for _, on := range watermillDatabases {
-		own := on.watermillRow("Watermill", "internal/transport/mill", watermillService(stockSubscriber))
+		own := on.watermillRow("Watermill", "router/service/watermill.go", watermillService(stockSubscriber))
 
 		peer := own
 		peer.name = own.peer

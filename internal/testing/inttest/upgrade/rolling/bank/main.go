@@ -21,10 +21,9 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/storage/queued"
-	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -141,11 +140,10 @@ func redriveAll(ctx context.Context, pool *sql.DB, letters *dlq.Letters) error {
 	if err != nil {
 		return err
 	}
-	table, err := queued.Open(ctx, pool)
+	b, err := sqlqueue.Open(ctx, pool, transport, sqlqueue.Config{AllowLossOnCrash: true})
 	if err != nil {
 		return err
 	}
-	b := tablequeue.New(transport, table, slog.Default())
 	defer b.Close()
 
 	_, err = letters.Redrive(ctx, b.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
