@@ -37,7 +37,7 @@ side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 # and the linters, so all share what is compiled.
 SEKALI := github.com/sekali-mq/sekali
 QUICK_BUILD := $(shell go env GOFLAGS) '-gcflags=$(SEKALI)/...=-dwarf=false -l' \
-	$(foreach package,internal/testing/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
+	$(foreach package,internal/sekalitest/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
 ON_REAL_SERVERS := $(addprefix test-,race-quick quick conformance guarantees matrix processes timed race sweep) test
 $(ON_REAL_SERVERS) test-short test-mysql-store test-mysql-quick lint portable: export GOFLAGS := $(QUICK_BUILD)
 
@@ -82,7 +82,7 @@ INVARIANT_TESTS = $(shell awk '/^I[0-9]+ / { for (i = 3; i <= NF; i++) if ($$i !
 
 # The code that runs for each message. "make test" has its tests of the invariants, and test-race-quick the other quick tests.
 MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox middleware/inbox router/sekaliamqp \
-	internal/core/settle internal/transport/tablequeue internal/transport/pump)
+	internal/delivery/settle internal/transport/tablequeue internal/transport/pump)
 
 # The packages whose quick tests "make test" runs. Most of its time goes into compiling and linking, so each package counts.
 FIRST_CHECK = $(SIMULATION) ./dlq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \

@@ -15,7 +15,7 @@ import (
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/core/keyalias"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

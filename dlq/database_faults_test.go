@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	port "github.com/sekali-mq/sekali/middleware/broker"

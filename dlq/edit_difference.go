@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // difference returns the edit without the parts that a message has already. Applying those would still change the

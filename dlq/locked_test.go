@@ -7,7 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/retention"
+	"github.com/sekali-mq/sekali/internal/delivery/retention"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 type searchQuery = letter.Query[Filter, Order]

@@ -1,8 +1,8 @@
 package middleware
 
 import (
-	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/core/stack"
+	"github.com/sekali-mq/sekali/internal/delivery/settle"
+	"github.com/sekali-mq/sekali/internal/delivery/stack"
 )
 
 // Config says how messages become claims, for [Idempotent] and in a service. The zero value works. Its fields, which the

@@ -3,7 +3,7 @@ package middleware
 import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/stack"
+	"github.com/sekali-mq/sekali/internal/delivery/stack"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

@@ -17,7 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -64,7 +64,7 @@ func TestOnlyHelpTextsSpellCommands(t *testing.T) {
 		return !isHelp(n)
 	}
 
-	for _, root := range []string{".", "../../internal/operate", "../../internal/restore"} {
+	for _, root := range []string{".", "../../internal/ops"} {
 		err := filepath.WalkDir(root, func(path string, _ fs.DirEntry, err error) error {
 			if filepath.Ext(path) != ".go" || strings.HasSuffix(path, "_test.go") {
 				return err

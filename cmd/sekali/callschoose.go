@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/operate/ledgers"
+	"github.com/sekali-mq/sekali/internal/ops/input"
+	"github.com/sekali-mq/sekali/internal/ops/ledgers"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/operate/ledgers"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/ledgers"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 

@@ -16,9 +16,9 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/visit"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
+	"github.com/sekali-mq/sekali/internal/ops/system"
+	"github.com/sekali-mq/sekali/internal/ops/visit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 

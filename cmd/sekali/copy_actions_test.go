@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/claims"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/claims"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 func (a *app) inboxCopyClaims() *cobra.Command {

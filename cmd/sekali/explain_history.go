@@ -6,7 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/ops/trace"
 )
 
 // explainHistory prints what has happened to an order and what waits, in the order in which its messages first ran.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/config"
 	"github.com/sekali-mq/sekali/internal/base/textfile"
-	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/ops/input"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	brokerlogin "github.com/sekali-mq/sekali/internal/transport/login"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/ops/input"
 )
 
 func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 )
 
 // confirmChoices compares the choices with their tables after a question. Without a terminal, nothing was shown.

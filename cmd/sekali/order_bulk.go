@@ -9,9 +9,9 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/gaps"
-	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/gaps"
+	"github.com/sekali-mq/sekali/internal/ops/groups"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/restore/procedure"
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/ops/input"
+	"github.com/sekali-mq/sekali/internal/ops/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
 )
 
 const recoverLong = `Guides you through the recovery of services that keep sent messages (KeepSent), after a

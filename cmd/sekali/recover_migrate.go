@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/ops/restore/procedure"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

@@ -11,11 +11,11 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/operate/collect"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
-	"github.com/sekali-mq/sekali/internal/operate/names"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/collect"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
+	"github.com/sekali-mq/sekali/internal/ops/names"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

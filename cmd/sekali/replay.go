@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/ops/restore/replay"
 )
 
 const replayLong = `Resends messages that producers have kept (KeepSent) to a consumer that has no record of them: to its queue only, and

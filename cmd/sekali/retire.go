@@ -7,7 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/ops/health"
 )
 
 func (a *app) inboxRetire() *cobra.Command {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 )
 

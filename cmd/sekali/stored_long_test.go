@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

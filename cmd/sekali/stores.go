@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 // store is an outbox or a call ledger in its database.

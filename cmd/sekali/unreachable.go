@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 // tolerantCommands go on without a database that does not answer, and say so.

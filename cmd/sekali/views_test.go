@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/ops/problem"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/alerts"
 )

@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/operate/names"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/ops/input"
+	"github.com/sekali-mq/sekali/internal/ops/names"
+	"github.com/sekali-mq/sekali/internal/ops/system"
+	"github.com/sekali-mq/sekali/internal/ops/waiting"
 )
 
 // waitingChoice has the retries or timers that the operands of a command name. It has at least one ID.

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/visit"
+	"github.com/sekali-mq/sekali/internal/ops/visit"
 )
 
 // ErrViewer is returned with a user's name by [Config].Authorize, or by the function given to [For]. That user may read

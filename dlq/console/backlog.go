@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
 )
 
 // backlogGraph shows waiting messages. It has bars, because a line would claim zero where no instance has counted.

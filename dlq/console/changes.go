@@ -10,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/action"
+	"github.com/sekali-mq/sekali/internal/ops/action"
 )
 
 // change is what a form does. It has either once and page, or steps.

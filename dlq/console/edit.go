@@ -11,8 +11,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/input"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 

@@ -3,9 +3,9 @@ package console
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/operate/health"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/health"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/ops/input"
 )
 
 // A field that its page fills in, such as a letter's body, has a hidden field with this prefix and the digest of that

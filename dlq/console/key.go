@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/ops/trace"
 )
 
 // keyPage is what is known about a key, or about another text from the search box.

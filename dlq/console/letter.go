@@ -12,12 +12,12 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/trace"
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/base/secret"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
+	"github.com/sekali-mq/sekali/internal/ops/groups"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
+	"github.com/sekali-mq/sekali/internal/ops/system"
+	"github.com/sekali-mq/sekali/internal/ops/trace"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 

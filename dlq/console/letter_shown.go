@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 )
 
 // selectShown binds a filter to the letters that it has now, for a page.

@@ -10,7 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/action"
+	"github.com/sekali-mq/sekali/internal/ops/action"
 )
 
 // setState parks, discards or reopens the letters that are still as they were shown. A repeat finds only those that the

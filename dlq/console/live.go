@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )

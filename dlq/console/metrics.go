@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/gauges"
-	"github.com/sekali-mq/sekali/internal/operate/health"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
+	"github.com/sekali-mq/sekali/internal/ops/health"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 const (

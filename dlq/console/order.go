@@ -15,10 +15,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/orderview"
-	"github.com/sekali-mq/sekali/internal/operate/action"
-	"github.com/sekali-mq/sekali/internal/operate/gaps"
-	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/action"
+	"github.com/sekali-mq/sekali/internal/ops/gaps"
+	"github.com/sekali-mq/sekali/internal/ops/groups"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 // releaseGroup gives up the numbers before the held message that the operator saw.

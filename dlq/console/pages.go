@@ -7,8 +7,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 // pages by the last part of their path.

@@ -15,8 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/action"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/action"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

@@ -12,11 +12,11 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/secret"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/action"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/ops/action"
+	"github.com/sekali-mq/sekali/internal/ops/system"
+	"github.com/sekali-mq/sekali/internal/ops/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/base/secret"
+	"github.com/sekali-mq/sekali/internal/ops/input"
+	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 const (

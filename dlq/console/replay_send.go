@@ -12,10 +12,10 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/operate/action"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/ops/action"
+	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/ops/restore/replay"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/operate/action"
+	"github.com/sekali-mq/sekali/internal/ops/action"
 )
 
 const (

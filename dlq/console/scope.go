@@ -3,8 +3,8 @@ package console
 import (
 	"net/url"
 
-	"github.com/sekali-mq/sekali/internal/operate/problem"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/ops/problem"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/servicelink"
+	"github.com/sekali-mq/sekali/internal/servicelink"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/order"

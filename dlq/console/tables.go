@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
 // in returns a copy of the handler for one table of dead letters. Only such a copy has letters. In a system with

@@ -7,9 +7,9 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/names"
-	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/ops/names"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
+	"github.com/sekali-mq/sekali/internal/ops/waiting"
 )
 
 // retries answers: which messages wait for another attempt, why, and until when?

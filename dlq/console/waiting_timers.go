@@ -6,8 +6,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/names"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/ops/names"
+	"github.com/sekali-mq/sekali/internal/ops/waiting"
 )
 
 // timers answers: which messages are scheduled, and for when?

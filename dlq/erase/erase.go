@@ -39,8 +39,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/ops/system"
+	"github.com/sekali-mq/sekali/internal/ops/trace"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/order"

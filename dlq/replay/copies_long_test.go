@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/ops/restore/procedure"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )

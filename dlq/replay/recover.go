@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/restore/procedure"
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/base/secret"
+	"github.com/sekali-mq/sekali/internal/ops/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
 )
 
 // Recovery says what has happened. Set Restored or LostBroker.

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/operate/gaps"
-	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
+	"github.com/sekali-mq/sekali/internal/ops/gaps"
+	"github.com/sekali-mq/sekali/internal/ops/groups"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
 )

@@ -1,6 +1,6 @@
 package order
 
-import "github.com/sekali-mq/sekali/internal/core/message/letter"
+import "github.com/sekali-mq/sekali/internal/delivery/letter"
 
 func encode(h letter.Held) ([]byte, error) { return h.Encode() }
 

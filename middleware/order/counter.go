@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/delivery/settle"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

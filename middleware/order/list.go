@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/orderview"
-	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/stack"
+	"github.com/sekali-mq/sekali/internal/delivery/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"

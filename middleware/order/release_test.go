@@ -7,9 +7,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/orderview"
-	"github.com/sekali-mq/sekali/internal/operate/gaps"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
+	"github.com/sekali-mq/sekali/internal/ops/gaps"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"

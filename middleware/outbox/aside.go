@@ -8,12 +8,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/secret"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )

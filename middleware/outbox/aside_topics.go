@@ -3,7 +3,7 @@ package outbox
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

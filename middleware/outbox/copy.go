@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 )
 
 // notWithheld has conditions that leave out what a copy of the database withholds, see package environment. Each continues

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/environment"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

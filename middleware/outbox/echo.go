@@ -3,8 +3,8 @@ package outbox
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

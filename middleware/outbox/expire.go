@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 const (

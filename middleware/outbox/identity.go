@@ -12,9 +12,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 

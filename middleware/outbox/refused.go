@@ -3,7 +3,7 @@ package outbox
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // listRefused is Aside for a list, such as the console's. It holds one whole body at a time, because the broker may have

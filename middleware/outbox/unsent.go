@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
-	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

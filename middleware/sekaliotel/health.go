@@ -7,7 +7,7 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/metric"
 
-	"github.com/sekali-mq/sekali/internal/gauges"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
 )
 
 // Health adds the queue depths, open dead letters and problems that a *console.Handler shows. For a service, write

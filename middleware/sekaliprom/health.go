@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/sekali-mq/sekali/internal/gauges"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
 )
 
 // Health returns the queue depths, open dead letters and problems that a *console.Handler shows. For a service, write

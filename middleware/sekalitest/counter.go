@@ -1,6 +1,6 @@
 package sekalitest
 
-import "github.com/sekali-mq/sekali/internal/testing/faults"
+import "github.com/sekali-mq/sekali/internal/sekalitest/faults"
 
 // Counter counts effects outside of the database: mails, calls to other services, messages that are not
 // sent through an outbox. Let the fake that your test gives to the handler call Add. The zero value is

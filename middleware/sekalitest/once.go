@@ -5,7 +5,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/sekalitest/faults"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )

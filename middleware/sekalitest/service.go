@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/sekalitest/faults"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/base/secret"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // maxProperties stays below the 1,000 headers at which ActiveMQ closes the connection.

@@ -3,7 +3,7 @@ package activemq
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/transport/redial"
+	"github.com/sekali-mq/sekali/router/internal/redial"
 )
 
 // link keeps a connection for publishing.

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // element is one of the XML in which ActiveMQ writes a MapMessage. Its JSON form would turn the string "007" into 7.

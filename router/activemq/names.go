@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // A copy of a selected message cannot return to its shared queue: its properties have become text, or were edited, so

@@ -10,11 +10,11 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
-	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/redial"
 )
 
 // lastAcks limits the wait for the broker to read the acks of a session that ends.

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // maxGroupStreams limits the groups that one instance handles at once. The broker tests each stream for each message.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
-	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/unread"
 )
 
 var _ unread.Probe = unreadProbe{}

@@ -10,8 +10,8 @@ import (
 
 	"github.com/Azure/go-amqp"
 
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // encodedType is the content type of a payload that is a whole AMQP message, because no other form would keep it all.

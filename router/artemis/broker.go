@@ -10,13 +10,13 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
-	"github.com/sekali-mq/sekali/internal/transport/redial"
-	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/redial"
+	"github.com/sekali-mq/sekali/router/internal/unread"
 )
 
 const (

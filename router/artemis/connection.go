@@ -15,9 +15,9 @@ import (
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/login"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
 )
 
 // goodbye limits the wait for the broker when a link or a connection is closed.

@@ -9,8 +9,8 @@ import (
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/redial"
 )
 
 // Declare implements broker.Declarer. A queue without a topic is in the database, and needs nothing.

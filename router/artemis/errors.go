@@ -12,8 +12,8 @@ import (
 
 	"github.com/Azure/go-amqp"
 
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
 	"github.com/sekali-mq/sekali/internal/transport/login"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
 )
 
 // setupError is a fault of the URL, the rights or the broker's configuration.

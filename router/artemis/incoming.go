@@ -11,8 +11,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 // incoming returns a message as a handler sees it.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/Azure/go-amqp"
 
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
-	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
+	"github.com/sekali-mq/sekali/router/internal/jmsmeta"
 )
 
 const (

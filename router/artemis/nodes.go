@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/once"
-	"github.com/sekali-mq/sekali/internal/transport/redial"
+	"github.com/sekali-mq/sekali/router/internal/redial"
 )
 
 // peerWait is how long the first survey waits for a node that does not answer, as a backup behind a firewall does.

@@ -10,9 +10,9 @@ import (
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/amqpraw"
 )
 
 // suspectAfter is the number of failed deliveries from which a message is the only one that its session holds. A crash

@@ -13,8 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
-	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/redial"
 )
 
 // lookAgain is the pause between two looks for a dead letter queue that the broker has not created yet.

@@ -3,7 +3,7 @@ package rabbit
 import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // ReadAhead as a Prefetch lets a Concurrency of 1 fetch 20 messages ahead, so that none waits for the broker. Messages

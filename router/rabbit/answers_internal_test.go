@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/delivery/settle"
 )
 
 // ledger is a broker's view of one channel. It fails the test if a frame settles what it must not.

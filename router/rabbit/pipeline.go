@@ -1,10 +1,10 @@
 package rabbit
 
 import (
-	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/router/internal/outlet"
 )
 
 func init() { outlet.RegisterPipeline((*Publisher).pipeline) }

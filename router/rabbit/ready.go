@@ -10,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/stall"
-	"github.com/sekali-mq/sekali/internal/transport/hosted"
+	"github.com/sekali-mq/sekali/router/internal/hosted"
 )
 
 // probeEvery is how often a subscription without deliveries asks whether its queue is available.

@@ -29,7 +29,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 

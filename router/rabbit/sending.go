@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // sending is one PublishEach.

@@ -7,7 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 

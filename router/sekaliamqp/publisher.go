@@ -13,9 +13,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/transport/hosted"
-	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/hosted"
+	"github.com/sekali-mq/sekali/router/internal/outlet"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	client "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/transport/outlet"
+	"github.com/sekali-mq/sekali/router/internal/outlet"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 )

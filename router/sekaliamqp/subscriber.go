@@ -15,10 +15,10 @@ import (
 	client "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
+	"github.com/sekali-mq/sekali/router/internal/hosted"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 

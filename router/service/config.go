@@ -10,8 +10,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/base/secret"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"

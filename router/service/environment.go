@@ -3,7 +3,7 @@ package service
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 )
 
 // declareEnvironment stores Config.Environment, and refuses a database of another environment.

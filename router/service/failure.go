@@ -7,7 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // FailureHandler runs in place of making a dead letter, see [Topic.OnFailure].

@@ -6,7 +6,7 @@ import (
 	"path"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/servicelink"
+	"github.com/sekali-mq/sekali/internal/servicelink"
 )
 
 // Handler serves a readiness probe at "ready" below any path that ends with a slash. The probe needs no login.

@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // Watermill in place of the broker's URL runs a service on the subscribers and publishers of a Watermill application, as

@@ -1,6 +1,6 @@
 package service
 
-import "github.com/sekali-mq/sekali/internal/core/watermillcheck"
+import "github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 
 // Loss names what one of Watermill's Pub/Subs is known to lose. [App.Run] refuses such a Pub/Sub, and names the fix. If you
 // must keep it, accept the loss in Config.AllowLoss, for all subscribers and publishers of the service:

@@ -9,8 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // checkOwnQueues refuses a handler that reads its topic through another queue or group than at its last start. If each instance

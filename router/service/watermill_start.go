@@ -10,11 +10,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router/internal/engine"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // attach implements servicelink.Parts.Attach.

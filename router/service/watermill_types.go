@@ -10,10 +10,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // TypeMarshaler is what [DeclareTypes] needs of a marshaler. Those of Watermill's package cqrs implement it.

@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/delivery/settle"
 )
 
 // batchPrefetch is the prefetch of Sekali's batch handlers, which the peers get, too.

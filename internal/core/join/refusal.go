@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/base/once"
+	"github.com/sekali-mq/sekali/internal/base/secret"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/secret"
 )
 
 // remembered bounds memory: a refusal is kept until at least this many other goroutines had one.

@@ -15,7 +15,8 @@ import (
 // knowBrokers are the transports with their protocols, the choice of a URL's scheme, and the mapping of older rows.
 var knowBrokers = slices.Concat(
 	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
-	in("internal/transport", "amqpdial", "amqpraw", "inprocess", "jmsmeta", "stomp", "scheme"),
+	in("internal/transport", "amqpdial", "inprocess", "stomp", "scheme"),
+	in("router/internal", "amqpraw", "jmsmeta"),
 	[]string{"internal/storage/format/traits"},
 )
 
@@ -26,21 +27,21 @@ var notAKind = map[string][]string{
 	"dlq":        {`"amqp"`, `"amqp"`, `on.Broker != ""`}, // and see stack
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
-	"dlq/console":         {`own == ""`},
-	"internal/core/stack": {`on.Broker != ""`, `on.Broker != ""`},
-	"router/service":      {`a.broker.Name() == ""`},
+	"dlq/console":             {`own == ""`},
+	"internal/delivery/stack": {`on.Broker != ""`, `on.Broker != ""`},
+	"router/service":          {`a.broker.Name() == ""`},
 	"internal/transport/port": {
 		`b.Name() == ""`, `name != ""`, `name != ""`, `r.broker == ""`,
 		`b.(broker.Counter)`, // b is a dlq.Broker
 	},
 
 	// Subscriptions and sent messages store that live name.
-	"internal/restore/procedure": {`sub.Broker != ""`},
-	"internal/restore/reconcile": {`c.Broker == ""`, `c.Broker == ""`, `broker == ""`, `t.Broker == ""`, `t.Broker == ""`},
+	"internal/ops/restore/procedure": {`sub.Broker != ""`},
+	"internal/ops/restore/reconcile": {`c.Broker == ""`, `c.Broker == ""`, `broker == ""`, `t.Broker == ""`, `t.Broker == ""`},
 
 	// A name is printed, or is part of a queue's name.
-	"internal/operate/letters": {`k.Broker != ""`},
-	"internal/operate/queues":  {`broker == ""`},
+	"internal/ops/letters": {`k.Broker != ""`},
+	"internal/ops/queues":  {`broker == ""`},
 }
 
 var (

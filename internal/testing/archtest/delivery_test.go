@@ -36,7 +36,7 @@ func TestNoFieldOfTypeAnyCarriesADelivery(t *testing.T) {
 func TestSettleReadsNoDeliveryFromAContext(t *testing.T) {
 	eachProductNode(t, func(file string, node ast.Node) {
 		call, ok := node.(*ast.CallExpr)
-		if ok && path.Dir(file) == "internal/core/settle" && deliveryReaders.MatchString(types.ExprString(call.Fun)) {
+		if ok && path.Dir(file) == "internal/delivery/settle" && deliveryReaders.MatchString(types.ExprString(call.Fun)) {
 			t.Errorf("%s: %s: use the delivery that the caller has passed", file, types.ExprString(call))
 		}
 	})

@@ -1,4 +1,4 @@
-// Package archtest tests the architecture that docs/design/architecture.md describes: the order of the packages, the
+// Package archtest tests the architecture that docs/design/architecture.md describes: the floors of the packages, the
 // seams between them, and the modules that a user of each public package links.
 //
 // Other tests check the pages: their code is in an Example, and their links, commands and tests exist.
@@ -6,7 +6,7 @@
 // # Packages outside their layer
 //
 // The formats outboxrow and numbering store whole messages, so they belong to the delivery layer. The modules sekaliprom
-// and sekaliotel import internal/secret and internal/gauges.
+// and sekaliotel import internal/base/secret and internal/base/gauges.
 //
 // # Lists
 //

@@ -17,7 +17,7 @@ var foreignTexts = []string{
 	"cmd/sekali/internal/config/config.go", "cmd/sekali/internal/source/explain.go", "cmd/sekali/typos.go",
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
 	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
-	"internal/transport/login/errors.go", "internal/core/watermillcheck/outage.go",
+	"internal/transport/login/errors.go", "internal/delivery/watermillcheck/outage.go",
 	"router/kafka/errors.go", "internal/storage/sqldb/audit.go", "internal/storage/sqldb/errors_stmt.go",
 }
 
@@ -60,7 +60,7 @@ func eachProductNode(t *testing.T, visit func(file string, node ast.Node)) {
 	others := []string{"examples/...", "tools/...", "middleware/inbox/inboxtest", "middleware/broker/brokertest"}
 
 	for _, name := range files(t, ".go") {
-		if dir := path.Dir(name); strings.HasSuffix(name, "_test.go") || matches(others, dir) || matches(rigs, dir) {
+		if dir := path.Dir(name); strings.HasSuffix(name, "_test.go") || matches(others, dir) || isRig(dir) {
 			continue
 		}
 

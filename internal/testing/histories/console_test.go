@@ -17,7 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/ops/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/htmlform"

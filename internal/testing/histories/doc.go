@@ -7,7 +7,7 @@
 //
 // The operators work at once. Between a plan and its confirmation, the colleague acts and the service runs. They fill in
 // the pages of the real web console, double-click, and submit old pages again. The CLI is a program that cannot be
-// imported, so the test makes the calls of internal/operate that it makes before and after its question.
+// imported, so the test makes the calls of internal/ops that it makes before and after its question.
 //
 // The books decide about effects: the handler's rows, or the provider's charges.
 //

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/ops/restore/procedure"
 )
 
 // books has the entries of all services, by order.

@@ -3,7 +3,7 @@ package port
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 

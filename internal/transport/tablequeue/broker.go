@@ -34,7 +34,7 @@
 //
 // The service polls its holds against the states of the letters, so it does not matter which tool or release changed a
 // letter. A sent letter is done when its redrive has left the table, because a skipped message has no claim. The rules are
-// in internal/storage/queued/holds_open.go.
+// in internal/delivery/tables/queued/holds_open.go.
 //
 // # RabbitMQ
 //
@@ -65,12 +65,12 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/secret"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
-	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"

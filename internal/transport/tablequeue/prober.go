@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/base/secret"
 )
 
 // Class groups errors by what can be done about them. Stores derive it from

@@ -10,14 +10,14 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/stack"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/internal/delivery/stack"
+	"github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/engine"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // Service is what an opener knows. The service's tables are open, and it has no handlers yet.

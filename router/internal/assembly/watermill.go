@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // OpenWatermill opens the transport of a Watermill application. Package servicetest applies its defaults and refusals, too.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/internal/transport/unread"
+	"github.com/sekali-mq/sekali/router/internal/unread"
 )
 
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/sekalitest/faults"
 	"github.com/sekali-mq/sekali/router/service"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/sekalitest/faults"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"

@@ -9,14 +9,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/core/stack"
-	"github.com/sekali-mq/sekali/internal/testing/faults"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/stack"
+	"github.com/sekali-mq/sekali/internal/sekalitest/faults"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
 	"github.com/sekali-mq/sekali/router/internal/engine"
+	"github.com/sekali-mq/sekali/router/internal/mill"
 )
 
 // application runs a Watermill application on the test's broker. Every service gets one, because its transport is opened

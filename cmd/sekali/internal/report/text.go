@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // Printable replaces control characters, so that a header or a key cannot move the cursor, hide

@@ -5,7 +5,7 @@ package contract
 import (
 	"cmp"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 )
 
 // shortenTimers sets the limits that have no public setting.

@@ -5,7 +5,7 @@ package costs
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

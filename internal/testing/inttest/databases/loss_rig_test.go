@@ -12,8 +12,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/internal/operate/health"
-	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/ops/health"
+	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"

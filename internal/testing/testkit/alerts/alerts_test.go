@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/gauges"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

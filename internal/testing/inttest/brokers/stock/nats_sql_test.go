@@ -13,7 +13,7 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
-	"github.com/sekali-mq/sekali/internal/gauges"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
+	"github.com/sekali-mq/sekali/internal/delivery/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"

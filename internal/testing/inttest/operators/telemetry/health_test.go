@@ -14,7 +14,7 @@ import (
 	sdkmetric "go.opentelemetry.io/otel/sdk/metric"
 
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/gauges"
+	"github.com/sekali-mq/sekali/internal/base/gauges"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/alerts"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/pinned"

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/storage/environment"
+	"github.com/sekali-mq/sekali/internal/delivery/outboxlink"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/middleware/order"
