@@ -39,7 +39,7 @@ func TestLettersWithoutAQueueFindTheirWayBack(t *testing.T) {
 	d.publish("strange", "order-1", "x")
 	d.until("it is in the queue", func() bool { return d.depth("strange") == 1 })
 	d.collect("strange", 1)
-	d.call("dlq", "redrive", "1", "--accept-unknown", "--why", "x").wants(exitLeft, "stayed: unknown")
+	d.call("dlq", "redrive", "1", "--accept-unknown", "--why", "x").wants(exitFailed, "name the missing queue", "dlq edit 1 --to QUEUE")
 	d.call("dlq", "edit", "1", "--to", "orders.stock", "--why", "collected by mistake").wants(exitDone)
 	d.call("dlq", "redrive", "1", "--accept-unknown", "--why", "collected by mistake").wants(exitDone, "sent")
 	d.processed("order-1")

@@ -168,7 +168,9 @@ func TestALetterOfATTLLoopReturnsToTheQueueThatRejectedIt(t *testing.T) {
 			p.place()
 			for round := range 2 { // the letter fails again after its first redrive
 				p.reject("pay")
-				p.reject("pay")
+				if len(c.waits) == 1 { // RabbitMQ 3.10 takes a second lap through several queues for a cycle, and drops the message
+					p.reject("pay")
+				}
 				p.park("pay.parking", "", copyOf(testkit.Take(t, p.ch, "pay")))
 				p.call("dlq", "show", "1").wants(exitDone, "rejected").lacks("TTL ran out")
 				p.redrive("--queue", "pay").wants(exitDone)

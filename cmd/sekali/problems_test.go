@@ -120,6 +120,9 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := newSituation(t, places[0])
+			if c.want == "" {
+				s.holdsNothing("1")
+			}
 			c.make(s)
 
 			get := func(path string) string { _, text := s.visit(path, ""); return text }

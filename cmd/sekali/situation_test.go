@@ -86,6 +86,14 @@ func (s *situation) times() (now, later string) {
 	return "CURRENT_TIMESTAMP", "CURRENT_TIMESTAMP + INTERVAL '1' DAY"
 }
 
+// holdsNothing lets an instance, by its ID, report that it has no unacknowledged message. It needs SQLite.
+func (s *situation) holdsNothing(instance string) {
+	const noBuckets = "\x00\x00"
+	report := fmt.Sprintf(`%s{"unacked":{%q:{"written":%d}}}`, noBuckets, instance, time.Now().Unix())
+	s.sql(fmt.Sprintf("INSERT INTO sekali_history (consumer, buckets, errors, seen) VALUES ('$Q', X'%x', '[]', %d)",
+		report, time.Now().UnixMilli()))
+}
+
 // mute removes the heartbeat of the connected consumer.
 func (s *situation) mute() {
 	s.sql("DELETE FROM sekali_processes")

@@ -63,6 +63,7 @@ func TestStatusTheConsoleAndTheAlertsNameASilentInstance(t *testing.T) {
 	views.checkAlerts(t)
 
 	s.must(s.channel.Cancel("lost", false))
+	s.holdsNothing("peer/1")
 	s.run("status").wants(exitDone, "Healthy; 1 notice", "instance lost/1", "no longer counts it")
 }
 
@@ -70,6 +71,7 @@ func TestStatusListsNoKilledInstanceOnceItsSuccessorRuns(t *testing.T) {
 	t.Parallel()
 	s := situationMaker(t)(t, places[0])
 	s.addProcess("killed/1", time.Hour, 16*time.Second) // raw/1 has just started
+	s.holdsNothing("1")
 
 	s.run("status").wants(exitDone, "1 instance: raw/1", "Status: Healthy").lacks("killed/1")
 }

@@ -69,6 +69,7 @@ func estimateDelay(q *queues.Queue, p past) {
 	since := q.Backlog.Since
 	if isNew := since.IsZero() && q.Backlog.Current || p.now.Sub(since) < measuredAfter; isNew {
 		d.Value = p.now.Sub(cmp.Or(since, p.now)) // the oldest message is hardly older
+		d.Unmeasured = true
 		return
 	}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -72,4 +73,17 @@ func TestAPauseDoesNotDiluteTheRate(t *testing.T) {
 			t.Errorf("%s after the resume: %+v", resumed, q.Delay)
 		}
 	}
+}
+
+func TestAYoungBacklogNamesNoRate(t *testing.T) {
+	q := queues.Queue{Status: dlq.Status{Consumer: "q", State: dlq.Runs, Broker: &dlq.Depth{Consumers: 1}}}
+	q.Backlog = history.Backlog{Current: true, MaxDelay: 10 * time.Second, Unacked: []history.UnackedReport{
+		{Unacked: history.Unacked{Count: 53, Waiting: 52, Age: 20 * time.Second, Uncounted: true}},
+	}}
+	judgeDelay(&q, past{now: time.Unix(1_800_000_000, 0)})
+
+	if !q.Delay.Behind {
+		t.Errorf("it is not behind: %+v", q.Delay)
+	}
+	testkit.Says(t, q.DelayAdvice().String(), "at least 20s behind, with 52 messages, and a MaxDelay")
 }

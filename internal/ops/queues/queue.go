@@ -102,6 +102,8 @@ type Delay struct {
 	OfStored bool
 	// Partial says that Waiting lacks messages which could not be counted, so Value is a lower bound.
 	Partial bool
+	// Unmeasured says that the backlog is too young for a rate. Value is then the wait so far, and PerMinute is not set.
+	Unmeasured bool
 }
 
 // Exceeded reports whether the delay is above its limit at this moment.
@@ -123,7 +125,7 @@ func (d Delay) String() string {
 
 // Approximately is String for a sentence.
 func (d Delay) Approximately() string {
-	if d.Partial {
+	if d.Partial || d.Unmeasured {
 		return "at least " + d.String()
 	}
 
@@ -138,9 +140,13 @@ func (q Queue) DelayAdvice() advice.Text {
 	}
 
 	d := q.Delay
-	return advice.Textf("%s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or %s. "+
-		"To follow it: %s", d.Approximately(), AtLeast(d.Waiting, "message", d.Partial), d.PerMinute, d.Limit, remedy,
-		advice.Status.Flags("--watch"))
+	backlog := AtLeast(d.Waiting, "message", d.Partial)
+	if !d.Unmeasured {
+		backlog += fmt.Sprintf(" at %.0f a minute", d.PerMinute)
+	}
+
+	return advice.Textf("%s behind, with %s, and a MaxDelay of %s: find what slows its handler, or %s. To follow it: %s",
+		d.Approximately(), backlog, d.Limit, remedy, advice.Status.Flags("--watch"))
 }
 
 // Retired reports whether an operator has retired the consumer, or has paused it and deleted its queue. Messages in its
