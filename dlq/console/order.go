@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/delivery/orderview"
 	"github.com/sekali-mq/sekali/internal/ops/action"
 	"github.com/sekali-mq/sekali/internal/ops/gaps"
 	"github.com/sekali-mq/sekali/internal/ops/groups"
@@ -57,7 +57,7 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 		return "", advice.Errorf("a missing message can still come: %s. Wait, or confirm the skip", doubt)
 	}
 
-	return "./", private.Of(store).Start(r.Context(), gap.Consumer, group, number, note)
+	return "./", groups.Start(r.Context(), store, gap.Consumer, group, number, note)
 }
 
 // checkShownGroup refuses a group in which the button would skip other numbers than it names.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/delivery/orderview"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
@@ -21,13 +21,14 @@ func refuse(format string, args ...any) error {
 }
 
 // Skip lets a group continue without the number that it waits for. If that message comes later, it is a dead letter.
-// Skip refuses while it is an open dead letter in the same database. To see whether it is being retried, call Progress.
+// Operators call it through package groups, which first looks at the dead letters. To see whether it is being
+// retried, call Progress.
 func (s privateStore) Skip(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("skip number %d of group %q", number, group), s.move(ctx, consumer, group, number, true, n))
 }
 
-// Start makes number the next one of a group, for a consumer that joined late. It never moves past a held message,
-// or past a dead letter as in Skip. It moves only forward, unless the group is stopped: that resumes at any number, with
+// Start makes number the next one of a group, for a consumer that joined late. It never moves past a held message.
+// It moves only forward, unless the group is stopped: that resumes at any number, with
 // the counter of the message that has it.
 func (s privateStore) Start(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("start group %q at %d", group, number), s.move(ctx, consumer, group, number-1, false, n))
@@ -39,9 +40,6 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 		return refuse("give a group, and the number of a message")
 	}
 	group = wire.StoredForms(group)[0]
-	if err := s.checkLetters(ctx, consumer, group, last); err != nil {
-		return err
-	}
 
 	return s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		at := s.lock(q, consumer, []string{group})[0]

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/delivery/orderview"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/ops/gaps"
 	"github.com/sekali-mq/sekali/internal/ops/system"

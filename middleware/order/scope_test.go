@@ -12,7 +12,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/delivery/orderview"
+	"github.com/sekali-mq/sekali/internal/ops/groups"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -289,19 +290,19 @@ func (s shop) letterNotSkipped(t *testing.T) {
 	testkit.Must(t, err)
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(2))) // as the broker leaves it: without a reason
 
-	says(t, private.Of(s.store).Skip(ctx, "killed", "k", 2, note), "is dead letter 1")
-	says(t, private.Of(s.store).Start(ctx, "killed", "k", 3, note), "is dead letter 1")
+	says(t, groups.Skip(ctx, s.store, "killed", "k", 2, note), "is dead letter 1")
+	says(t, groups.Start(ctx, s.store, "killed", "k", 3, note), "is dead letter 1")
 
 	// Neither a number that is done, nor a consumer without an Order, leaves a gap.
 	testkit.Must(t, s.stack(t, "unordered", nil).Register(ctx, "unordered"))
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "unordered"})(event("k", 2)))
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(1)))
-	missing, err := private.Of(s.store).Missing(ctx, letters, "", dlq.Filter{})
+	missing, err := groups.MissingLetters(ctx, s.store, letters, "", dlq.Filter{})
 	testkit.Must(t, err)
 	says(t, missing, "[{1 waiting killed k 2}]")
 
 	_, err = letters.Discard(ctx, dlq.Filter{IDs: []int64{1}}, note)
 	testkit.Must(t, err)
-	testkit.Must(t, private.Of(s.store).Skip(ctx, "killed", "k", 2, note))
+	testkit.Must(t, groups.Skip(ctx, s.store, "killed", "k", 2, note))
 	r.await("k", 13, 0)
 }

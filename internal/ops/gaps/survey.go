@@ -10,8 +10,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
 	"github.com/sekali-mq/sekali/internal/ops/groups"
 	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
@@ -173,9 +171,9 @@ func (r *release) readLetters(ctx context.Context) error {
 	}
 
 	open := []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}
-	var letters []orderview.Missing
+	var letters []groups.Missing
 	for _, table := range r.LetterTables {
-		found, err := private.Of(r.DB.Order).Missing(ctx, table.Letters, r.Row.Name, dlq.Filter{States: append(open, dlq.Sent)})
+		found, err := groups.MissingLetters(ctx, r.DB.Order, table.Letters, r.Row.Name, dlq.Filter{States: append(open, dlq.Sent)})
 		letters = append(letters, found...)
 		if err != nil {
 			return err

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/secret"
-	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/delivery/orderview"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/ops/system"
@@ -31,7 +31,7 @@ func GapsOf(ctx context.Context, s *system.System, f dlq.Filter) (all []Gap, err
 			continue
 		}
 
-		missing, err := private.Of(d.Order).Missing(ctx, s.Letters, "", f)
+		missing, err := MissingLetters(ctx, d.Order, s.Letters, "", f)
 		if err != nil {
 			return nil, d.Explained(err)
 		}
@@ -151,7 +151,7 @@ func (b *InBroker) AddStored(ctx context.Context, d system.Database, consumer st
 
 // missingIn is a dead letter that a group lacks, with the label of its table.
 type missingIn struct {
-	orderview.Missing
+	Missing
 
 	in string
 }
@@ -159,7 +159,7 @@ type missingIn struct {
 func missing(ctx context.Context, s *system.System, store *order.Store, consumer string) (all []missingIn, err error) {
 	unresolved := dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked, dlq.Sent, dlq.Discarded}}
 	unread := s.EachTable(func(t system.Table) error {
-		found, err := private.Of(store).Missing(ctx, t.Letters, consumer, unresolved)
+		found, err := MissingLetters(ctx, store, t.Letters, consumer, unresolved)
 		for _, m := range found {
 			all = append(all, missingIn{m, s.Label(t.Name)})
 		}

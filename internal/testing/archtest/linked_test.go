@@ -77,7 +77,7 @@ var linked = map[string][]string{
 	"middleware/broker/brokertest": watermill,
 	"middleware/broker/sqlqueue":   and(watermill, "github.com/cenkalti/backoff/v7"),
 	"middleware/calls":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7"),
-	"middleware/order":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7"),
+	"middleware/order":             and(watermill, "github.com/cenkalti/backoff/v7"),
 	"middleware/sekalitest":        and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7", "github.com/rabbitmq/amqp091-go"),
 
 	"dlq":         and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7"),

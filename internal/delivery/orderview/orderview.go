@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/numbering"
 )
 
 // ErrRefused means that an operator's change was not made. The error says why.
@@ -64,10 +64,15 @@ type Progress struct {
 // stopped since.
 func (p Progress) Version() string { return shown.Version(p.Next, p.Failed, p.Stopped) }
 
-// Missing is a dead letter with a number that its group has not passed.
-type Missing struct {
-	Letter          int64
-	State           dlq.State
-	Consumer, Group string
-	Number          int64
+// Reader is a registered consumer, with what is known about the place of its messages.
+type Reader struct {
+	// Names has the present name first, and then the former ones.
+	Names []string
+	// Queue is as the registry has it.
+	Queue string
+	// Rules read a message's group and number. They are the defaults unless Recorded.
+	Rules    numbering.Consumer
+	Recorded bool
+	// Ordered says that it has groups or held messages. Numbered messages also reach consumers without an Order.
+	Ordered bool
 }
