@@ -11,9 +11,9 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/ops/system"
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
 func (a *app) offsetsCommand() *cobra.Command {

@@ -3,7 +3,7 @@ package kafka
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 func TestWhereAPartitionWithoutARowBegins(t *testing.T) {

@@ -3,7 +3,7 @@ package kafka
 import (
 	"cmp"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 // origin says where partitions without a row begin. The zero value means their oldest records.

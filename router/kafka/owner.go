@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 var _ offsets.Owner = (*subscription)(nil)

@@ -2,7 +2,7 @@ package kafka
 
 import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 // warnOfRewind warns once if another client has set the group's offset below a stored position. The transport's own

@@ -7,10 +7,10 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 	"github.com/sekali-mq/sekali/internal/ops/problem"
 	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/ops/system"
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
 // handBackOf returns what the positions say about a queue's hand-back, or nil if there is none.

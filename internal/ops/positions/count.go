@@ -1,6 +1,6 @@
 package positions
 
-import "github.com/sekali-mq/sekali/internal/storage/offsets"
+import "github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 
 // lookBack is how many offsets below a copied group's offset are searched for a claim.
 const lookBack = 1000

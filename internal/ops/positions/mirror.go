@@ -3,7 +3,7 @@ package positions
 import (
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 // A mirror keeps the partition, order, timestamp and content of records, but not their offsets. MirrorMaker's

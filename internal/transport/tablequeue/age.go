@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

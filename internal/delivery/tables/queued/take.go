@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/memory"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 

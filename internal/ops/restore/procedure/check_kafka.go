@@ -8,11 +8,11 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/times"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/ops/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
 // refuseSecondRestore fails if a recovery has finished, but a stored position is behind its group in Kafka. The database

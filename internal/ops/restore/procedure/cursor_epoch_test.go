@@ -5,7 +5,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/offsets"
 )
 
 // changingLog has pages of ten offsets. A new leader has written each page.
