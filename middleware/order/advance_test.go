@@ -97,7 +97,7 @@ func (w world) reruns(t *testing.T) {
 
 	r.deliver(p.publish(t, "reruns", "first dead", 1, 2)...)
 	r.await("first dead", 0, 2)
-	letter, err := private.Of(w.store).Missing(t.Context(), w.letters, r.name, dlq.Filter{})
+	letter, err := groups.MissingLetters(t.Context(), w.store, w.letters, r.name, dlq.Filter{})
 	testkit.Must(t, err)
 	_, err = w.letters.Edit(t.Context(), dlq.Filter{IDs: []int64{letter[0].Letter}}, dlq.Edit{Remove: []string{"do"}}, note)
 	testkit.Must(t, err)
