@@ -1,12 +1,10 @@
 // Package ops has no code. The packages below it have the rules for operators, by subject, and its tests cover
 // several of them together. The rules work on a system.System and return data, which the CLI and the web console
-// render. They link no SQL driver and no AMQP client.
+// render. Except for package cli, they link no SQL driver and no AMQP client.
 //
 // # Where a change goes
 //
 //   - The rules of a command are in the package of its subject, below this one.
-//   - A health rule goes to package health. A new kind of problem is named in package problem, and the alerts are in
-//     docs/dashboards.
 //   - A background job, with its interval and its stop, is declared in internal/storage/jobs/kinds.go. The text of its
 //     failure is in health/recurring.go.
 //   - A service takes over the claims of a consumer that ran without one in takeover.go of router/service.

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// floors lists the folders from the top down. A package imports only from its own floor and the floors below.
+// layers lists the folders from the top down. A package imports only from its own layer and the layers below.
 // "/..." stands for a folder with all below it, and the longest rule that matches a package counts.
-var floors = [][]string{
+var layers = [][]string{
 	{"cmd/..."},
 	{"internal/ops/...", "dlq/console", "dlq/erase", "dlq/replay"},
 	{"middleware", "middleware/sekalitest", "router/service/servicetest", "internal/sekalitest/..."},
@@ -24,29 +24,29 @@ var floors = [][]string{
 	{"internal/base/..."},
 }
 
-// isRig reports whether a package serves only the project's own tests. It may import all floors, and none may import it.
+// isRig reports whether a package serves only the project's own tests. It may import all layers, and none may import it.
 func isRig(name string) bool {
 	rigs := []string{"internal/testing/...", "middleware/inbox/internal/sqltest", "router/internal/wrappers"}
 	return matches(rigs, name) || path.Base(name) == "blackbox"
 }
 
-// floorOf returns the index of a package's floor, or -1.
-func floorOf(name string) int {
-	floor, longest := -1, ""
-	for i, rules := range floors {
+// layerOf returns the index of a package's layer, or -1.
+func layerOf(name string) int {
+	layer, longest := -1, ""
+	for i, rules := range layers {
 		for _, rule := range rules {
 			isCloser := rule == name || len(rule) > len(longest) && longest != name
 			if matches([]string{rule}, name) && isCloser && !isRig(name) {
-				floor = i
+				layer = i
 				longest = rule
 			}
 		}
 	}
 
-	return floor
+	return layer
 }
 
-func mayImport(from, to string) bool { return floorOf(to) >= floorOf(from) }
+func mayImport(from, to string) bool { return layerOf(to) >= layerOf(from) }
 
 func in(parent string, names ...string) (folders []string) {
 	for _, name := range names {
@@ -55,12 +55,12 @@ func in(parent string, names ...string) (folders []string) {
 	return folders
 }
 
-func TestNoPackageImportsFromAHigherFloor(t *testing.T) {
+func TestNoPackageImportsFromAHigherLayer(t *testing.T) {
 	all := list(t)
 	for _, name := range ours(all) {
-		if floorOf(name) < 0 {
+		if layerOf(name) < 0 {
 			if !isFree(name) && !isRig(name) {
-				t.Errorf("%s is on no floor: move it into one of their folders", name)
+				t.Errorf("%s is in no layer: move it into one of their folders", name)
 			}
 			continue
 		}
@@ -116,7 +116,7 @@ func TestTheREADMEProgramLinksNoConsoleAndNoTemplates(t *testing.T) {
 	}
 
 	for _, dep := range deps {
-		if floorOf(folder(dep)) == floorOf("internal/ops") || dep == "text/template" {
+		if layerOf(folder(dep)) == layerOf("internal/ops") || dep == "text/template" {
 			t.Errorf("the README's program links %s", folder(dep))
 		}
 	}
