@@ -35,7 +35,7 @@ func TestStatusReportsARoutesRefusedEventWhileItsInstanceIsReady(t *testing.T) {
 	_ = events.Publish("orders", message.NewMessage("1", nil))
 
 	c := caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + a.dsn}}
-	c.awaitStatusWith("Status: 1 problem").wants(exitLeft, "events are refused since", "sekali/watermill_status_test.go:", "SetContext")
+	c.awaitStatusWith("Status: 1 problem").wants(exitLeft, "events are refused since", "SetContext")
 	get := c.pages()
 	testkit.Says(t, get("/"), "events are refused since")
 	testkit.Says(t, scrape(t, get), `kind="refused_writes"`)

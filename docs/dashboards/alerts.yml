@@ -211,7 +211,7 @@ groups:
         labels: { severity: critical, source: health }
         annotations:
           summary: 'Sekali refuses statements or events of {{ $labels.service }}, and nothing retries them'
-          description: 'Their context has no transaction. "sekali status" names the line of code and the fix.'
+          description: 'Their context has no transaction. "sekali status" names the instance and the fix.'
       - alert: SekaliJobFailing
         expr: kind:sekali_problems:max{kind="job_failing"}
         for: 2m

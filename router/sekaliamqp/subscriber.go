@@ -27,7 +27,7 @@ const defaultPrefetch = 20
 
 // Subscriber takes the place of watermill-amqp's subscriber. It is safe for concurrent use.
 type Subscriber struct {
-	config amqp.Config // package watermillcheck reads this field
+	config amqp.Config // package peek reads this field
 	logger watermill.LoggerAdapter
 	conn   *connection
 

@@ -13,6 +13,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/base/peek"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
@@ -164,10 +165,11 @@ func lostText(v reflect.Value, seen map[reference]bool) bool {
 			lost = lostText(entry.Key(), seen) || lostText(entry.Value(), seen)
 		}
 	case reflect.Struct:
-		for i := 0; i < v.NumField() && !lost; i++ {
-			f := v.Type().Field(i)
+		for f, value := range peek.EveryField(v) {
 			name := cmp.Or(tagOf(f).name, f.Name)
-			lost = utf8.RuneCountInString(name) < len(name) && v.Field(i).IsZero() || lostText(v.Field(i), seen)
+			if utf8.RuneCountInString(name) < len(name) && value.IsZero() || lostText(value, seen) {
+				return true
+			}
 		}
 	default:
 	}

@@ -66,8 +66,8 @@ func TestOperatorsSeeEachWriteThatIsRefusedOutsideOfARun(t *testing.T) {
 				t.Errorf("%s: it is not refused", name)
 			}
 			text := recorder.Recurring()[0].Text
-			if strings.Contains(text, "the one before") || !strings.Contains(text, "_test.go:") {
-				t.Errorf("%s: operators see %q, want its error and its line", name, text)
+			if strings.Contains(text, "the one before") {
+				t.Errorf("%s: operators see %q, want its error", name, text)
 			}
 		}
 	})

@@ -2,12 +2,9 @@ package join
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
-	"path"
 	"reflect"
 	"runtime"
-	"strings"
 	"sync"
 	"time"
 
@@ -40,20 +37,11 @@ func (r *Refusals) Refuse(log *slog.Logger, op string, err error) error {
 	return RefuseWrite(log, op, err)
 }
 
-// Report shows a refusal with its place in the application, unless this goroutine is in RunHandler.
+// Report shows a refusal, unless this goroutine is in RunHandler. Operators are told to repeat the work, but a run is retried.
 func (r *Refusals) Report(err error) {
-	if r == nil {
-		return
+	if r != nil && !isInHandler() {
+		r.recurrence.Note(err, refusalShows)
 	}
-
-	place, inHandler := findCaller()
-	if inHandler {
-		return
-	}
-	if place != "" {
-		err = fmt.Errorf("%s: %w", place, err)
-	}
-	r.recurrence.Note(err, refusalShows)
 }
 
 // ReportLate reports the writes among statements that came after the end of their transaction.
@@ -71,31 +59,14 @@ func RunHandler(ctx context.Context, handler func(context.Context) error) error 
 
 var runHandlerName = runtime.FuncForPC(reflect.ValueOf(RunHandler).Pointer()).Name()
 
-// findCaller returns the innermost line of the application's own code, or "".
-func findCaller() (place string, inHandler bool) {
+func isInHandler() bool {
 	var stack [256]uintptr
 	frames := runtime.CallersFrames(stack[:runtime.Callers(1, stack[:])])
 
 	for {
 		frame, more := frames.Next()
-		if frame.Function == runHandlerName {
-			return place, true
-		}
-		if place == "" && !inLibrary(frame) {
-			place = fmt.Sprintf("%s/%s:%d", path.Base(path.Dir(frame.File)), path.Base(frame.File), frame.Line)
-		}
-		if !more {
-			return place, false
+		if frame.Function == runHandlerName || !more {
+			return frame.Function == runHandlerName
 		}
 	}
-}
-
-func inLibrary(frame runtime.Frame) bool {
-	for _, prefix := range []string{"github.com/sekali-mq/sekali/", "database/sql.", "runtime."} {
-		if strings.HasPrefix(frame.Function, prefix) {
-			return !strings.HasSuffix(frame.File, "_test.go")
-		}
-	}
-
-	return strings.Contains(frame.File, "@v") || strings.Contains(frame.File, "/vendor/")
 }

@@ -2,12 +2,15 @@ package txn
 
 import (
 	"context"
+	"database/sql"
 	"database/sql/driver"
 	"reflect"
 	"runtime"
 	"slices"
 	"sync"
 	"weak"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // The outbox must find a Tx from the user's transaction alone: a copy of a Watermill message has no context.
@@ -32,7 +35,9 @@ func (tx *Tx) Bind(handle any) {
 
 // BindInner makes Of find tx from the *sql.Tx that package sql wraps around inner, which must be a pointer.
 func (tx *Tx) BindInner(inner driver.Tx) {
-	tx.Bind((*byte)(reflect.ValueOf(inner).UnsafePointer()))
+	if address := peek.Identity(reflect.ValueOf(inner)); address != nil {
+		tx.Bind(address)
+	}
 }
 
 // End forgets the handles of tx.
@@ -79,13 +84,21 @@ func Of(handle any) *Tx {
 		return fresh
 	}
 
-	address := (*byte)(innermost.UnsafePointer())
+	address := peek.Identity(innermost)
 	key := weak.Make(address)
 	if _, known := producers.LoadOrStore(key, fresh); !known {
 		runtime.AddCleanup(address, func(key weak.Pointer[byte]) { producers.Delete(key) }, key)
 	}
 	defer runtime.KeepAlive(handle)
 	return load(&producers, key)
+}
+
+// ofInner returns the Tx that BindInner gave to v, or nil.
+func ofInner(v reflect.Value) *Tx {
+	if tx, ok := reflect.TypeAssert[*sql.Tx](v); ok {
+		return load(&handlers, peek.DriverTx(tx))
+	}
+	return nil
 }
 
 func load(all *sync.Map, key any) *Tx {

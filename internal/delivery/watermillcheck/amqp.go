@@ -10,40 +10,39 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/peek"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // checkStockAMQP checks what only watermill-amqp's own subscriber does with an amqp.Config.
-func checkStockAMQP(r reporter, config reflect.Value, paused bool) {
-	if isTrue(at(config, "Consume", "NoRequeueOnNack")) {
+func checkStockAMQP(r reporter, subscriber reflect.Value, paused bool) {
+	if isTrue(peek.AMQPNoRequeueOnNack.Of(subscriber)) {
 		r.refuse("a nack during a shutdown or an outage would drop the message: " +
 			"remove Consume.NoRequeueOnNack, the service keeps dead letters itself")
 	}
-	checkMarshaler(r, config)
-	checkDeliveryLimit(r, config, paused)
+	checkMarshaler(r, subscriber)
+	checkDeliveryLimit(r, subscriber, paused)
 }
 
 // checkAMQP checks the queue of a subscriber that has an amqp.Config.
 func checkAMQP(r reporter, l layer, h Handler) queue {
 	subscriber := l.value
-	config := at(subscriber, "config")
-	if isTrue(at(config, "Queue", "Exclusive")) || isTrue(at(config, "Queue", "AutoDelete")) {
+	if isTrue(peek.AMQPQueueExclusive.Of(subscriber)) || isTrue(peek.AMQPQueueAutoDelete.Of(subscriber)) {
 		r.refuse("its queue is deleted with its subscribers, and loses its messages: remove Queue.Exclusive and " +
 			"Queue.AutoDelete, " + orEveryInstance + "; " + newQueueStart)
 	}
 	if !h.HasKeyRule {
-		checkCorrelating(r, config)
+		checkCorrelating(r, subscriber)
 	}
-	if queueType(config) == "stream" { // its readers do not compete
+	if queueType(subscriber) == "stream" { // its readers do not compete
 		return queue{}
 	}
 
-	generate := at(config, "Queue", "GenerateName")
-	connection := cmp.Or(at(subscriber, "ConnectionWrapper", "config"), at(config, "Connection"))
+	connection := cmp.Or(peek.AMQPWrapperServer.Of(subscriber), peek.AMQPServer.Of(subscriber))
 
 	q := ownQueue(subscriber, false)
-	generator := sourceOf(generate)
+	generator := sourceOf(peek.AMQPQueueName.Of(subscriber))
 	isConstant := generator.isStock(subscriber, "GenerateQueueNameConstant")
 	switch {
 	case generator.isStock(subscriber, "GenerateQueueNameTopicName"):
@@ -53,8 +52,8 @@ func checkAMQP(r reporter, l layer, h Handler) queue {
 	default:
 		q.unsure = !generator.isStock(subscriber, "GenerateQueueNameTopicNameWithSuffix")
 	}
-	if name := queueName(generate, h.Topic); name != "" {
-		q.name = virtualHostOf(text(at(connection, "AmqpURI"))) + " " + name
+	if name := peek.QueueName(peek.AMQPQueueName, subscriber, h.Topic); name != "" {
+		q.name = virtualHostOf(text(peek.Public(connection, "AmqpURI"))) + " " + name
 		q.nameIsCertain = !l.optional && (isConstant || !l.wrapped)
 	}
 
@@ -73,9 +72,9 @@ func virtualHostOf(uri string) string {
 
 // checkCorrelating refuses the default key rule if a message's UUID is its correlation ID. A producer can give that ID to all
 // commands of a conversation. The message ID cannot take its place by default, because duplicates would then get new keys.
-func checkCorrelating(r reporter, config reflect.Value) {
+func checkCorrelating(r reporter, subscriber reflect.Value) {
 	isCorrelating := func(l layer) bool { return stockType(l.value) == "amqp.CorrelatingMarshaler" }
-	if !slices.ContainsFunc(marshalersOf(config), isCorrelating) {
+	if !slices.ContainsFunc(marshalersOf(subscriber), isCorrelating) {
 		return
 	}
 
@@ -84,29 +83,19 @@ func checkCorrelating(r reporter, config reflect.Value) {
 		"or to %q if each message has its own correlation ID", "header:event_id, header:"+wire.PropertyMessageID, inbox.DefaultKey))
 }
 
-// marshalersOf returns the marshaler of an amqp.Config, and each marshaler that it wraps.
-func marshalersOf(config reflect.Value) []layer {
-	marshaler := field(config, "Marshaler")
-	if marshaler.Kind() != reflect.Interface {
+// marshalersOf returns the marshaler of an AMQP subscriber, and each marshaler that it wraps.
+func marshalersOf(subscriber reflect.Value) []layer {
+	role := peek.AMQPMarshaler.TypeIn(subscriber.Type())
+	if role == nil || role.Kind() != reflect.Interface {
 		return nil
 	}
 
-	return layer{value: at(marshaler)}.unwrap(marshaler.Type(), maxLayers)
+	return layer{value: peek.AMQPMarshaler.Of(subscriber)}.unwrap(role, maxLayers)
 }
 
 // HasExclusiveQueue reports whether a subscriber's queue belongs to its connection, so that no other instance can read it.
 func HasExclusiveQueue(subscriber message.Subscriber) bool {
 	return slices.ContainsFunc(layersOf(subscriber), func(l layer) bool {
-		return isAMQP(l.value) && !l.optional && isTrue(at(l.value, "config", "Queue", "Exclusive"))
+		return isAMQP(l.value) && !l.optional && isTrue(peek.AMQPQueueExclusive.Of(l.value))
 	})
-}
-
-// queueName calls the generator in a private configuration, as each Subscribe does. It returns "" if the field is unknown,
-// or if the generator panics because a decorator would have changed the topic.
-func queueName(generate reflect.Value, topic string) string {
-	defer func() { _ = recover() }()
-
-	callable := reflect.NewAt(generate.Type(), generate.Addr().UnsafePointer()).Elem()
-
-	return callable.Call([]reflect.Value{reflect.ValueOf(topic)})[0].String()
 }

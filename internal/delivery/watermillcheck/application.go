@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // Application is a Watermill application that is about to start as a service.
@@ -48,7 +50,7 @@ type Handler struct {
 // CheckPubSubs refuses the subscribers and publishers that provably lose or double effects, and warns of doubtful ones.
 func (a Application) CheckPubSubs() ([]Warning, error) {
 	f := findings{inService: true, allowed: a.Allowed}
-	checkFields(reporter{to: &f, subject: "the router"}, at(reflect.ValueOf(a.Router)))
+	checkFields(reporter{to: &f, subject: "the router"}, peek.Behind(reflect.ValueOf(a.Router)))
 
 	queues := make([]queue, len(a.Handlers))
 	for i, h := range a.Handlers {
@@ -102,8 +104,7 @@ func checkPublisher(r reporter, v reflect.Value) {
 
 	switch stockType(v) {
 	case "nats.Publisher":
-		jetStream := at(v, "config", "JetStream")
-		if isTrue(at(jetStream, "TrackMsgId")) && !isTrue(at(jetStream, "Disabled")) {
+		if tracksIDs(v) {
 			r.refuse("JetStream would confirm and drop a resent event, or another event with the same UUID: " +
 				"remove JetStream.TrackMsgId, the consumers deduplicate")
 		}

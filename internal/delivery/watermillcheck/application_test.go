@@ -10,6 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/cqrs"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 type publisherFunc func(topic string, msgs ...*message.Message) error
@@ -57,13 +59,13 @@ func TestAnUnlistedSubscriberNeedsAChoiceOfOrder(t *testing.T) {
 
 func TestAMissingFieldOfAKnownTypeIsNamed(t *testing.T) {
 	const kind = "gochannel.GoChannel"
-	neededFields[kind] = []string{"config.Persistent", "config.Renamed"}
+	neededFields[kind] = []peek.Field{peek.AMQPConfig, peek.ConsumerGroup} // it has only the first
 	defer delete(neededFields, kind)
 
 	var f findings
-	checkFields(reporter{to: &f}, at(reflect.ValueOf(gochannel.NewGoChannel(gochannel.Config{}, nil))))
+	checkFields(reporter{to: &f}, peek.Behind(reflect.ValueOf(gochannel.NewGoChannel(gochannel.Config{}, nil))))
 	if len(f.warnings) != 1 || !strings.Contains(f.warnings[0].Text, "cannot check this version of "+kind) ||
-		!strings.Contains(f.warnings[0].Text, "lacks config.Renamed:") {
+		!strings.Contains(f.warnings[0].Text, "lacks config.ConsumerGroup:") {
 		t.Errorf("the warnings are %v", f.warnings)
 	}
 }

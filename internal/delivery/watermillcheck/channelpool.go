@@ -3,6 +3,8 @@ package watermillcheck
 import (
 	"fmt"
 	"reflect"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // checkChannelPool warns of an AMQP publisher that is needlessly slow, and refuses one that lanes could stop.
@@ -10,7 +12,7 @@ import (
 // watermill-amqp drops a pooled channel that it fails to reopen, and waits forever once the pool is empty. One broken
 // connection can cost a channel for each call that runs at that time.
 func checkChannelPool(r reporter, publisher reflect.Value, sendLanes int) {
-	size := at(publisher, "config", "Publish", "ChannelPoolSize")
+	size := peek.AMQPChannelPoolSize.Of(publisher)
 	if stockType(publisher) != "amqp.Publisher" || !size.CanInt() {
 		return
 	}

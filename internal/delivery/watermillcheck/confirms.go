@@ -4,6 +4,8 @@ import (
 	"reflect"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // CheckPublisher refuses a stock publisher, also behind decorators, that can report success for a message that the broker
@@ -19,14 +21,13 @@ func CheckPublisher(p message.Publisher, subject string) ([]Warning, error) {
 
 func checkConfirms(r reporter, publisher reflect.Value) {
 	const unconfirmed = "the publisher does not wait for the broker's confirm, so messages can be lost: "
-	config := at(publisher, "config")
 
 	switch stockType(publisher) {
 	case "amqp.Publisher":
-		if isTrue(at(config, "Publish", "Transactional")) {
+		if isTrue(peek.AMQPTransactional.Of(publisher)) {
 			r.refuse("with Publish.Transactional, watermill-amqp reports success after a rollback, and loses the message: " +
 				"remove it, and set Publish.ConfirmDelivery for publisher confirms")
-		} else if isUnset(at(config, "Publish", "ConfirmDelivery")) {
+		} else if isUnset(peek.AMQPConfirmDelivery.Of(publisher)) {
 			r.refuse(unconfirmed + "set Publish.ConfirmDelivery in its amqp.Config")
 		}
 		r.refuseLoss(LossUnrouted, "watermill-amqp reports success for a message that no queue takes, so a reader that "+
@@ -34,14 +35,14 @@ func checkConfirms(r reporter, publisher reflect.Value) {
 			"amqp.Config of watermill-amqp/v3, and name the topics that need no reader in OptionalTopics of the outbox")
 	case "kafka.Publisher":
 		const fix = "set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig"
-		acks := at(config, "OverwriteSaramaConfig", "Producer", "RequiredAcks")
+		acks := peek.KafkaRequiredAcks.Of(publisher)
 		if isUnset(acks) {
 			r.refuse(unconfirmed + fix)
 		} else if acks.CanInt() && acks.Int() > 0 {
 			r.refuseLoss(LossOnFailover, "a Kafka publisher waits only for the leader, so a failover can lose messages: "+fix)
 		}
 	case "nats.Publisher":
-		if isTrue(at(config, "JetStream", "Disabled")) {
+		if isTrue(peek.NATSNoJetStream.Of(publisher)) {
 			r.refuse(unconfirmed + "remove JetStream.Disabled")
 		}
 	case deduplicatingPublisher:

@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // Disconnected reports whether a subscriber or publisher, also behind decorators, is known to have lost its broker. Only
@@ -30,19 +32,19 @@ type (
 // connectionProbe returns nil if v cannot tell.
 func connectionProbe(v reflect.Value) func() bool {
 	if v.Type().String() == "sekaliamqp.Publisher" { // its subscriber reports to Ready
-		if own, ok := reach[connection](v); ok {
+		if own, ok := peek.Reach[connection](peek.Itself, v); ok {
 			return func() bool { return !own.IsConnected() }
 		}
 	}
 
 	switch stockType(v) {
 	case "amqp.Subscriber", "amqp.Publisher":
-		return amqpProbe(at(v, "ConnectionWrapper"))
+		return amqpProbe(v)
 	case "nats.Subscriber", "nats.Publisher", "jetstream.Subscriber", "jetstream.Publisher":
-		for _, inner := range []reflect.Value{at(v, "nc"), at(v, "conn"), at(v, "connection")} {
-			conn, ok := reach[connection](inner)
+		for _, field := range []peek.Field{peek.JetStreamConn, peek.NATSConn} {
+			conn, ok := peek.Reach[connection](field, v)
 			if !ok {
-				conn, ok = reach[connection](at(inner, "conn")) // with JetStream
+				conn, ok = peek.Reach[connection](peek.NATSConn, field.Of(v)) // with JetStream
 			}
 			if ok {
 				return func() bool { return !conn.IsConnected() }
@@ -55,8 +57,8 @@ func connectionProbe(v reflect.Value) func() bool {
 
 // amqpProbe avoids the wrapper's IsConnected, which has a data race with each reconnect.
 func amqpProbe(v reflect.Value) func() bool {
-	wrapper, isWrapper := reach[amqpWrapper](v)
-	dialing, hasLock := reach[*sync.Mutex](at(v, "amqpConnectionLock"))
+	wrapper, isWrapper := peek.Reach[amqpWrapper](peek.AMQPWrapper, v)
+	dialing, hasLock := peek.Reach[*sync.Mutex](peek.AMQPConnectionLock, v)
 	if !isWrapper || !hasLock {
 		return nil
 	}
@@ -70,17 +72,8 @@ func amqpProbe(v reflect.Value) func() bool {
 		}
 		defer dialing.Unlock()
 
-		conn, ok := reach[amqpConnection](at(v, "amqpConnection"))
+		conn, ok := peek.Reach[amqpConnection](peek.AMQPConnection, v)
 
 		return ok && conn.IsClosed()
 	}
-}
-
-// reach returns the address of v as a T, even if private fields have led to v.
-func reach[T any](v reflect.Value) (found T, ok bool) {
-	if !v.CanAddr() {
-		return found, false
-	}
-
-	return reflect.TypeAssert[T](reflect.NewAt(v.Type(), v.Addr().UnsafePointer()))
 }

@@ -9,6 +9,6 @@ import (
 // ReadsAlone reports whether RabbitMQ gives the subscriber's messages to only one instance at a time.
 func ReadsAlone(subscriber message.Subscriber) bool {
 	return slices.ContainsFunc(layersOf(subscriber), func(l layer) bool {
-		return isAMQP(l.value) && hasOneReader(at(l.value, "config"))
+		return isAMQP(l.value) && hasOneReader(l.value)
 	})
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 const (
@@ -21,17 +23,7 @@ const (
 	maxLayers = 12
 )
 
-// at follows pointers, interfaces and the named fields. It returns the zero Value if a field is missing or nil.
-func at(v reflect.Value, names ...string) reflect.Value {
-	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
-		v = v.Elem()
-	}
-	for _, name := range names {
-		v = at(field(v, name))
-	}
-
-	return v
-}
+func isTrue(v reflect.Value) bool { return v.Kind() == reflect.Bool && v.Bool() }
 
 // isUnset is false for a missing field, so an unknown version of a library is not refused.
 func isUnset(v reflect.Value) bool { return v.IsValid() && v.IsZero() }
@@ -100,7 +92,7 @@ func sourceOf(fn reflect.Value) source {
 // It compares folders, because a fork or a vendored copy can be anywhere, and inlining removes a closure's package name.
 func (s source) isStock(subscriber reflect.Value, name string) bool {
 	known, found := reflect.PointerTo(subscriber.Type()).MethodByName("Subscribe")
-	if config := at(subscriber, "config"); kindOf(subscriber) == ownSubscriber { // only its configuration is a stock type
+	if config := peek.AMQPConfig.Of(subscriber); kindOf(subscriber) == ownSubscriber { // only its configuration is a stock type
 		known, found = config.Type().MethodByName("ValidateSubscriber")
 	}
 
@@ -137,7 +129,7 @@ type layer struct {
 
 // layersOf returns outer and each T that it decorates, from the outside in.
 func layersOf[T any](outer T) []layer {
-	return layer{value: at(reflect.ValueOf(outer))}.unwrap(reflect.TypeFor[T](), maxLayers)
+	return layer{value: peek.Behind(reflect.ValueOf(outer))}.unwrap(reflect.TypeFor[T](), maxLayers)
 }
 
 func (l layer) unwrap(role reflect.Type, depth int) []layer {
@@ -149,9 +141,9 @@ func (l layer) unwrap(role reflect.Type, depth int) []layer {
 	}
 
 	var targets []reflect.Value
-	for _, inner := range l.value.Fields() {
-		if inner.Type().Implements(role) && at(inner).IsValid() {
-			targets = append(targets, at(inner))
+	for _, inner := range peek.EveryField(l.value) {
+		if inner.Type().Implements(role) && peek.Behind(inner).IsValid() {
+			targets = append(targets, peek.Behind(inner))
 		}
 	}
 

@@ -3,27 +3,27 @@ package watermillcheck
 import (
 	"fmt"
 	"reflect"
-	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // neededFields has the fields on which the refusals of each stock type depend. A fork or a later version may lack one.
-var neededFields = map[string][]string{
-	"message.Router": {"middlewares", "publisherDecorators", "subscriberDecorators"},
+var neededFields = map[string][]peek.Field{
+	"message.Router": {peek.RouterMiddlewares, peek.RouterPublisherDecorators, peek.RouterSubscriberDecorators},
 	"amqp.Subscriber": {
-		"config.Marshaler", "config.Consume.NoRequeueOnNack",
-		"config.Queue.Exclusive", "config.Queue.AutoDelete", "config.Queue.Arguments", "config.Queue.GenerateName",
+		peek.AMQPMarshaler, peek.AMQPNoRequeueOnNack,
+		peek.AMQPQueueExclusive, peek.AMQPQueueAutoDelete, peek.AMQPQueueArguments, peek.AMQPQueueName,
 	},
-	"amqp.Publisher":         {"config.Publish.ConfirmDelivery", "config.Publish.Transactional"},
-	"kafka.Subscriber":       {"config.ConsumerGroup"},
-	"kafka.Publisher":        {"config.OverwriteSaramaConfig"},
-	"redisstream.Subscriber": {"config.ConsumerGroup"},
-	"nats.Subscriber":        {"config.QueueGroupPrefix", "config.JetStream.Disabled", "config.JetStream.DurablePrefix"},
-	"nats.Publisher":         {"config.JetStream.Disabled", "config.JetStream.TrackMsgId"},
-	"jetstream.Subscriber":   {"consumerBuilder"},
-	"sql.Subscriber":         {"config.ConsumerGroup", "config.OffsetsAdapter"},
+	"amqp.Publisher":         {peek.AMQPConfirmDelivery, peek.AMQPTransactional},
+	"kafka.Subscriber":       {peek.ConsumerGroup},
+	"kafka.Publisher":        {peek.KafkaSarama},
+	"redisstream.Subscriber": {peek.ConsumerGroup},
+	"nats.Subscriber":        {peek.NATSQueueGroupPrefix, peek.NATSNoJetStream, peek.NATSDurablePrefix},
+	"nats.Publisher":         {peek.NATSNoJetStream, peek.NATSTrackMsgID},
+	"jetstream.Subscriber":   {peek.JetStreamConsumer},
+	"sql.Subscriber":         {peek.ConsumerGroup, peek.SQLOffsetsAdapter},
 }
 
 // checkFields warns if the other checks are blind for a stock type.
@@ -31,7 +31,12 @@ func checkFields(r reporter, v reflect.Value) {
 	const fix = "use the version in Sekali's go.mod, or check its settings yourself, see " + advice.Manual + "guides/watermill.md#exceptions"
 
 	kind := stockType(v)
-	missing := slices.DeleteFunc(slices.Clone(neededFields[kind]), func(name string) bool { return hasField(v.Type(), name) })
+	var missing []string
+	for _, field := range neededFields[kind] {
+		if field.TypeIn(v.Type()) == nil {
+			missing = append(missing, field.String())
+		}
+	}
 	if len(missing) > 0 {
 		r.warnOf(Risk, fmt.Sprintf("Sekali cannot check this version of %s for settings that lose messages, because it lacks %s: %s",
 			kind, strings.Join(missing, ", "), fix))
@@ -40,23 +45,4 @@ func checkFields(r reporter, v reflect.Value) {
 		r.warnOf(Risk, "Sekali cannot check which handlers of this version of Watermill are CQRS processors, so an ignored "+
 			"event can take the key of another event: use the version in Sekali's go.mod")
 	}
-}
-
-// hasField follows names that are separated by dots.
-func hasField(t reflect.Type, names string) bool {
-	for name := range strings.SplitSeq(names, ".") {
-		if t.Kind() == reflect.Pointer {
-			t = t.Elem()
-		}
-		if t.Kind() != reflect.Struct {
-			return false
-		}
-		f, found := t.FieldByName(name)
-		if !found || len(f.Index) != 1 {
-			return false
-		}
-		t = f.Type
-	}
-
-	return true
 }

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // Layout says where the claim of a handler begins among its middleware. The application adds a mark, which is
@@ -24,9 +26,9 @@ type Layout struct {
 func LayoutOf(r *message.Router, handler string) Layout {
 	var l Layout
 	var afterPoisonQueue bool
-	for _, m := range listOf(r, "middlewares") {
-		s := sourceOf(at(m, "Handler"))
-		applies := isTrue(at(m, "IsRouterLevel")) || text(at(m, "HandlerName")) == handler
+	for _, m := range listOf(r, peek.RouterMiddlewares) {
+		s := sourceOf(peek.MiddlewareFunc.Of(m))
+		applies := isTrue(peek.MiddlewareIsRouterLevel.Of(m)) || text(peek.MiddlewareHandlerName.Of(m)) == handler
 		if !applies || strings.HasPrefix(s.name, sekaliPath+"router/internal/mill.") {
 			continue
 		}
@@ -42,7 +44,7 @@ func LayoutOf(r *message.Router, handler string) Layout {
 			l.outside = append(l.outside, l.inside...)
 			l.inside = nil
 		case afterPoisonQueue:
-			l.poisonQueues = append(l.poisonQueues, at(m, "Handler"))
+			l.poisonQueues = append(l.poisonQueues, peek.MiddlewareFunc.Of(m))
 			l.inside = append(l.inside, s)
 		default:
 			l.inside = append(l.inside, s)
@@ -64,10 +66,11 @@ type Wrappers struct {
 // WrappersOf counts the middleware and the decorators of a router.
 func WrappersOf(r *message.Router) Wrappers {
 	w := Wrappers{
-		PublisherDecorators: len(listOf(r, "publisherDecorators")), SubscriberDecorators: len(listOf(r, "subscriberDecorators")),
+		PublisherDecorators:  len(listOf(r, peek.RouterPublisherDecorators)),
+		SubscriberDecorators: len(listOf(r, peek.RouterSubscriberDecorators)),
 	}
-	for _, m := range listOf(r, "middlewares") {
-		if isTrue(at(m, "IsRouterLevel")) {
+	for _, m := range listOf(r, peek.RouterMiddlewares) {
+		if isTrue(peek.MiddlewareIsRouterLevel.Of(m)) {
 			w.RouterMiddleware++
 		} else {
 			w.HandlerMiddleware++
@@ -78,8 +81,8 @@ func WrappersOf(r *message.Router) Wrappers {
 }
 
 // listOf returns the elements of a router's slice, or none if it lacks the field.
-func listOf(r *message.Router, name string) (all []reflect.Value) {
-	list := at(reflect.ValueOf(r), name)
+func listOf(r *message.Router, field peek.Field) (all []reflect.Value) {
+	list := field.Of(reflect.ValueOf(r))
 	if list.Kind() != reflect.Slice {
 		return nil
 	}
@@ -93,14 +96,15 @@ func listOf(r *message.Router, name string) (all []reflect.Value) {
 // HandlerOf returns the name of the handler to which a router has given a decorated subscriber, which is a pointer. Call it
 // in that subscriber's Subscribe, while the router holds its lock. ok is false if the router's fields are unknown.
 func HandlerOf(r *message.Router, subscriber message.Subscriber) (name string, ok bool) {
-	handlers := at(reflect.ValueOf(r), "handlers")
+	handlers := peek.RouterHandlers.Of(reflect.ValueOf(r))
 	if handlers.Kind() != reflect.Map {
 		return "", false
 	}
 
-	wanted := at(reflect.ValueOf(subscriber))
+	wanted := peek.Behind(reflect.ValueOf(subscriber))
 	for name, handler := range handlers.Seq2() {
-		if its := at(handler, "subscriber"); its.IsValid() && its.Type() == wanted.Type() && address(its) == address(wanted) {
+		its := peek.HandlerSubscriber.Of(handler)
+		if its.IsValid() && its.Type() == wanted.Type() && address(its) == address(wanted) {
 			return name.String(), true
 		}
 	}
@@ -110,8 +114,8 @@ func HandlerOf(r *message.Router, subscriber message.Subscriber) (name string, o
 
 // CloseTimeout returns the CloseTimeout that the application has given its router, or 0 for Watermill's default.
 func CloseTimeout(r *message.Router) time.Duration {
-	given := at(reflect.ValueOf(r), "config", "CloseTimeout")
-	standard := at(reflect.ValueOf(message.NewDefaultRouter(nil)), "config", "CloseTimeout")
+	given := peek.RouterCloseTimeout.Of(reflect.ValueOf(r))
+	standard := peek.RouterCloseTimeout.Of(reflect.ValueOf(message.NewDefaultRouter(nil)))
 	if !given.CanInt() || given.Int() == standard.Int() {
 		return 0
 	}

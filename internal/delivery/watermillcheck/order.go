@@ -4,6 +4,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // The choices that a refusal offers. Each one passes all checks of the order for the subscribers that it is shown for.
@@ -85,13 +87,14 @@ func isAMQP(subscriber reflect.Value) bool {
 
 // isSharedAMQP reports whether RabbitMQ divides the subscriber's messages between all instances.
 func isSharedAMQP(subscriber reflect.Value) bool {
-	return isAMQP(subscriber) && !hasOneReader(at(subscriber, "config"))
+	return isAMQP(subscriber) && !hasOneReader(subscriber)
 }
 
-func hasOneReader(config reflect.Value) bool {
-	exclusive := isTrue(at(config, "Consume", "Exclusive")) && queueType(config) != "quorum" // a quorum queue ignores the flag
+func hasOneReader(subscriber reflect.Value) bool {
+	// A quorum queue ignores this flag.
+	exclusive := isTrue(peek.AMQPOnlyConsumer.Of(subscriber)) && queueType(subscriber) != "quorum"
 
-	return exclusive || isTrue(queueArgument(config, "x-single-active-consumer"))
+	return exclusive || isTrue(queueArgument(subscriber, "x-single-active-consumer"))
 }
 
 // checkConcurrency warns if a handler runs fewer messages at once than it did on a plain router, or than it asks for.
@@ -105,7 +108,7 @@ func (a Application) checkConcurrency(r reporter, subscriber reflect.Value, h Ha
 		}
 	}
 	kind := kindOf(subscriber)
-	workers := at(subscriber, "config", "SubscribersCount") // of watermill-nats
+	workers := peek.NATSSubscribersCount.Of(subscriber)
 	ranSideBySide := handlers > 1 || kind == "kafka.Subscriber" || kind == "googlecloud.Subscriber" ||
 		workers.CanInt() && workers.Int() > 1
 

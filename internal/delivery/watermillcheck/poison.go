@@ -4,22 +4,16 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"unsafe"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // PoisonQueue and PoisonQueueWithFilter return the same method, so only its receiver tells them apart.
 
 // PoisonQueueMaker is Watermill's PoisonQueueWithFilter. It is an argument because its package links further modules.
 type PoisonQueueMaker func(p message.Publisher, topic string, filter func(error) bool) (message.HandlerMiddleware, error)
-
-// poisonReceiver has the layout of that receiver.
-type poisonReceiver[Filter any] struct {
-	_      string
-	_      message.Publisher
-	filter Filter
-}
 
 // poisonsAll reports whether a PoisonQueue takes each message of the handler that fails. Later messages then pass it without
 // Sekali, too. The result is false if Watermill works differently than it assumes.
@@ -39,7 +33,7 @@ func (l Layout) PoisonFilter(newPoisonQueue PoisonQueueMaker) (takes func(error)
 
 	var filters []func(error) bool
 	for _, field := range l.poisonQueues {
-		filters = append(filters, filterOf(field))
+		filters = append(filters, peek.PoisonFilter(field))
 	}
 
 	return func(err error) bool {
@@ -47,21 +41,14 @@ func (l Layout) PoisonFilter(newPoisonQueue PoisonQueueMaker) (takes func(error)
 	}, true
 }
 
-// filterOf takes the field in which a router keeps the middleware.
-func filterOf(field reflect.Value) func(error) bool {
-	middleware := *(*message.HandlerMiddleware)(field.Addr().UnsafePointer())
-	return closureOf[poisonReceiver[func(error) bool]](middleware).first.filter
-}
-
 func lacksFilter(field reflect.Value) bool {
-	return strings.HasSuffix(sourceOf(reflect.ValueOf(filterOf(field))).file, stockMiddleware+"/"+poisonQueue.file)
+	return strings.HasSuffix(sourceOf(reflect.ValueOf(peek.PoisonFilter(field))).file, stockMiddleware+"/"+poisonQueue.file)
 }
 
-// isReadable looks for a known filter in its middleware. It compares addresses, and so follows no unknown pointer.
+// isReadable looks for a known filter in its middleware.
 func (newPoisonQueue PoisonQueueMaker) isReadable() bool {
 	known := func(error) bool { return true }
 	middleware, err := newPoisonQueue(nil, "known", known)
-	address := *(*uintptr)(unsafe.Pointer(&known)) //nolint:gosec // it is only compared
 
-	return err == nil && closureOf[poisonReceiver[uintptr]](middleware).first.filter == address
+	return err == nil && peek.CanReadPoisonFilter(middleware, known)
 }

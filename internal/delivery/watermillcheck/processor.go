@@ -4,9 +4,10 @@ import (
 	"reflect"
 	"strings"
 	"sync"
-	"unsafe"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // IsProcessor reports whether a router's handler belongs to an event, event group or command processor of package cqrs.
@@ -31,7 +32,7 @@ func isProcessorFunc(handler message.HandlerFunc, maker string) bool {
 		return false
 	}
 
-	inner := sourceOf(reflect.ValueOf(closureOf[message.NoPublishHandlerFunc](handler).first))
+	inner := sourceOf(reflect.ValueOf(peek.Adapted[message.NoPublishHandlerFunc](handler)))
 
 	return inner.inWatermill("components/cqrs") && inner.isIn(maker)
 }
@@ -42,17 +43,7 @@ func isAdapter(handler message.HandlerFunc) bool {
 	return s.inWatermill("message") && s.isIn("AddConsumerHandler")
 }
 
-// closure is how Go stores a func whose first captured variable is a T.
-type closure[T any] struct {
-	_     uintptr // the code
-	first T
-}
-
-func closureOf[T any, F message.HandlerFunc | message.HandlerMiddleware](fn F) *closure[T] {
-	return *(**closure[T])(unsafe.Pointer(&fn)) //nolint:gosec // each caller has verified the layout
-}
-
-// adaptersAreReadable looks for a known func in its adapter. It compares addresses, and so follows no unknown pointer.
+// adaptersAreReadable looks for a known func in its adapter.
 var adaptersAreReadable = sync.OnceValue(func() bool {
 	router, err := message.NewRouter(message.RouterConfig{}, nil)
 	if err != nil {
@@ -62,7 +53,6 @@ var adaptersAreReadable = sync.OnceValue(func() bool {
 	known := func(*message.Message) error { return nil }
 	router.AddConsumerHandler("known", "", nil, known)
 	adapter := router.Handlers()["known"]
-	address := *(*uintptr)(unsafe.Pointer(&known)) //nolint:gosec // it is only compared
 
-	return isAdapter(adapter) && closureOf[uintptr](adapter).first == address
+	return isAdapter(adapter) && peek.CanReadAdapted(adapter, known)
 })

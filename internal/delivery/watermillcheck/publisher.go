@@ -4,20 +4,33 @@ import (
 	"context"
 	"log/slog"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // WarnLossy warns about the publishers that [CheckPublisher] accepts, although they can drop a message.
 func WarnLossy(p message.Publisher) {
-	if stockType(at(reflect.ValueOf(p))) == "gochannel.GoChannel" {
+	if stockType(peek.Behind(reflect.ValueOf(p))) == "gochannel.GoChannel" {
 		warnGoChannel()
 	}
 	if DropsKnownIDs(p) {
 		slog.Default().Warn("with TrackMsgId, JetStream drops a message whose UUID it knows, even if the content differs: " +
 			"give each message a new UUID, or use the publisher through package router/pubsub")
 	}
+}
+
+// DropsKnownIDs reports whether p, or a publisher that it decorates, is watermill-nats with TrackMsgId. It is false for
+// a publisher whose fields it does not know.
+func DropsKnownIDs(p message.Publisher) bool {
+	return slices.ContainsFunc(layersOf(p), func(l layer) bool { return tracksIDs(l.value) })
+}
+
+func tracksIDs(publisher reflect.Value) bool {
+	return isTrue(peek.NATSTrackMsgID.Of(publisher)) && !isTrue(peek.NATSNoJetStream.Of(publisher))
 }
 
 var warnGoChannel = sync.OnceFunc(func() {
@@ -39,5 +52,5 @@ const disabledPublisher = "message.disabledPublisher"
 
 // CanPublish reports whether a handler with this publisher can return messages.
 func CanPublish(p message.Publisher) bool {
-	return p != nil && stockType(at(reflect.ValueOf(p))) != disabledPublisher
+	return p != nil && stockType(peek.Behind(reflect.ValueOf(p))) != disabledPublisher
 }

@@ -2,6 +2,8 @@ package watermillcheck
 
 import (
 	"reflect"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is no string, so a quorum queue loses " +
@@ -9,8 +11,8 @@ const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is 
 
 // checkMarshaler refuses a stock marshaler unless the queue is declared with another type than quorum: the virtual host
 // chooses the type of an undeclared queue. Inside the application's own marshaler, which may convert the headers, it warns.
-func checkMarshaler(r reporter, config reflect.Value) {
-	for _, l := range marshalersOf(config) {
+func checkMarshaler(r reporter, subscriber reflect.Value) {
+	for _, l := range marshalersOf(subscriber) {
 		if l.value.Type().String() == "rabbit.textHeaders" {
 			return
 		}
@@ -18,7 +20,7 @@ func checkMarshaler(r reporter, config reflect.Value) {
 			continue
 		}
 
-		switch declared := queueType(config); {
+		switch declared := queueType(subscriber); {
 		case l.wrapped:
 			r.warnOf(Risk, losesRedeliveries)
 		case declared == "quorum", declared == "":
@@ -36,33 +38,35 @@ const safeDeliveryLimit = 1000
 // checkDeliveryLimit refuses a quorum queue whose delivery limit restarts can use up. watermill-amqp declares its queue in
 // Subscribe, so a paused consumer must subscribe, too. The refusal does not wait for a pause, when it would stop the
 // service's other handlers. A queue of unknown type gets a warning during a pause.
-func checkDeliveryLimit(r reporter, config reflect.Value, paused bool) {
+func checkDeliveryLimit(r reporter, subscriber reflect.Value, paused bool) {
 	const reason = "each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue " +
 		"drops them at its delivery-limit: use sekaliamqp.NewSubscriber (package router/sekaliamqp), which takes the " +
 		"same amqp.Config"
 
-	limit := queueArgument(config, "x-delivery-limit")
+	limit := queueArgument(subscriber, "x-delivery-limit")
 	hasSafeLimit := limit.CanInt() && (limit.Int() < 0 || limit.Int() >= safeDeliveryLimit)
-	if hasSafeLimit || queueArgument(config, "x-dead-letter-exchange").IsValid() {
+	if hasSafeLimit || queueArgument(subscriber, "x-dead-letter-exchange").IsValid() {
 		return
 	}
 
-	declared := queueType(config)
+	declared := queueType(subscriber)
 	if declared == "quorum" || declared == "" && paused {
 		r.unsure = r.unsure || declared == ""
 		r.refuseLoss(LossAtDeliveryLimit, reason)
 	}
 }
 
-// queueType returns "" if an amqp.Config declares no type.
-func queueType(config reflect.Value) string { return text(queueArgument(config, "x-queue-type")) }
+// queueType returns "" if the amqp.Config declares no type.
+func queueType(subscriber reflect.Value) string {
+	return text(queueArgument(subscriber, "x-queue-type"))
+}
 
-// queueArgument returns the zero Value if an amqp.Config lacks the argument.
-func queueArgument(config reflect.Value, name string) reflect.Value {
-	arguments := at(config, "Queue", "Arguments")
+// queueArgument returns the zero Value if the amqp.Config lacks the argument.
+func queueArgument(subscriber reflect.Value, name string) reflect.Value {
+	arguments := peek.AMQPQueueArguments.Of(subscriber)
 	if arguments.Kind() != reflect.Map || arguments.Type().Key() != reflect.TypeFor[string]() {
 		return reflect.Value{}
 	}
 
-	return at(arguments.MapIndex(reflect.ValueOf(name)))
+	return peek.Behind(arguments.MapIndex(reflect.ValueOf(name)))
 }

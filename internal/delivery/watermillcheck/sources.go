@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // SourcesOf returns the names of the RabbitMQ queues and of the consumer groups through which a subscriber reads a
@@ -12,15 +14,15 @@ func SourcesOf(subscriber message.Subscriber, topic string) (queues, groups []st
 	for _, l := range layersOf(subscriber) {
 		switch kindOf(l.value) {
 		case "amqp.Subscriber", ownSubscriber:
-			if name := queueName(at(l.value, "config", "Queue", "GenerateName"), topic); name != "" {
+			if name := peek.QueueName(peek.AMQPQueueName, l.value, topic); name != "" {
 				queues = append(queues, name)
 			}
 		case "rabbit.Subscriber":
-			if name := queueName(at(l.value, "config", "Topics", "Queue"), topic); name != "" {
+			if name := peek.QueueName(peek.RabbitQueueName, l.value, topic); name != "" {
 				queues = append(queues, name)
 			}
 		case "kafka.Subscriber", "redisstream.Subscriber", "sql.Subscriber":
-			if group := at(l.value, "config", "ConsumerGroup"); group.IsValid() { // "" is a group of watermill-sql
+			if group := peek.ConsumerGroup.Of(l.value); group.IsValid() { // "" is a group of watermill-sql
 				groups = append(groups, text(group))
 			}
 		}

@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // queue says from where a handler gets its messages. The zero value is an unknown queue.
@@ -94,15 +96,15 @@ func (a Application) checkSubscriber(r reporter, h Handler) queue {
 		case "gochannel.GoChannel":
 			found = queue{server: address(l.value), group: h.Name}
 		case "amqp.Subscriber":
-			checkStockAMQP(r, at(l.value, "config"), h.Paused)
+			checkStockAMQP(r, l.value, h.Paused)
 			found = checkAMQP(r, l, h)
 		case ownSubscriber:
 			kind = "amqp.Subscriber" // both read the same queues
 			found = checkAMQP(r, l, h)
 		case "kafka.Subscriber":
-			found = queue{server: text(at(l.value, "config", "Brokers")), group: checkGroup(r, l.value)}
+			found = queue{server: text(peek.KafkaBrokers.Of(l.value)), group: checkGroup(r, l.value)}
 		case "redisstream.Subscriber":
-			found = queue{server: redisServer(at(l.value, "client")), group: checkGroup(r, l.value)}
+			found = queue{server: redisServer(l.value), group: checkGroup(r, l.value)}
 		case "nats.Subscriber":
 			found = checkNATS(r, l.value)
 		case "jetstream.Subscriber":
@@ -122,16 +124,16 @@ func (a Application) checkSubscriber(r reporter, h Handler) queue {
 }
 
 // redisServer is the same for two clients of one database.
-func redisServer(client reflect.Value) string {
-	if options := at(client, "baseClient", "opt"); text(at(options, "Addr")) != "" {
-		return text(at(options, "Addr")) + "/" + text(at(options, "DB"))
+func redisServer(subscriber reflect.Value) string {
+	if host := text(peek.RedisAddr.Of(subscriber)); host != "" {
+		return host + "/" + text(peek.RedisDB.Of(subscriber))
 	}
 
-	return address(client)
+	return address(peek.RedisClient.Of(subscriber))
 }
 
 func checkGroup(r reporter, v reflect.Value) string {
-	group := at(v, "config", "ConsumerGroup")
+	group := peek.ConsumerGroup.Of(v)
 	if isUnset(group) {
 		r.refuse(perInstance(v, "set ConsumerGroup"))
 	}
@@ -140,29 +142,27 @@ func checkGroup(r reporter, v reflect.Value) string {
 }
 
 func checkNATS(r reporter, v reflect.Value) queue {
-	config := at(v, "config")
-	jetStream := at(config, "JetStream")
-	group := at(config, "QueueGroupPrefix")
-	durable := at(jetStream, "DurablePrefix")
-	calculatesGroup := !sourceOf(at(config, "SubjectCalculator")).isStock(v, "DefaultSubjectCalculator")
+	group := peek.NATSQueueGroupPrefix.Of(v)
+	durable := peek.NATSDurablePrefix.Of(v)
+	calculatesGroup := !sourceOf(peek.NATSSubjectCalculator.Of(v)).isStock(v, "DefaultSubjectCalculator")
 
-	if isTrue(at(jetStream, "Disabled")) {
+	if isTrue(peek.NATSNoJetStream.Of(v)) {
 		if isUnset(group) && !calculatesGroup {
 			r.refuse(perInstance(v, "use JetStream with QueueGroupPrefix and DurablePrefix"))
 		}
 		r.refuseLoss(LossOnRestart, "core NATS does not redeliver, so a restart or an outage loses messages: create a stream "+
 			"for the topic, remove JetStream.Disabled, and set JetStream.DurablePrefix")
-		return queue{server: address(at(v, "conn")), group: text(group), unsure: calculatesGroup}
+		return queue{server: address(peek.NATSConn.Of(v)), group: text(group), unsure: calculatesGroup}
 	}
 
-	if calculatesGroup || !isUnset(at(jetStream, "DurableCalculator")) || mayNameConsumer(at(jetStream, "SubscribeOptions")) {
+	if calculatesGroup || !isUnset(peek.NATSDurableCalculator.Of(v)) || mayNameConsumer(peek.NATSSubscribeOptions.Of(v)) {
 		return ownQueue(v, true)
 	}
 	if isUnset(group) && isUnset(durable) {
 		r.refuse(perInstance(v, "set QueueGroupPrefix and JetStream.DurablePrefix"))
 	}
 
-	return queue{server: address(at(v, "conn", "conn")), group: cmp.Or(text(durable), text(group))}
+	return queue{server: address(peek.NATSConn.Of(peek.NATSConn.Of(v))), group: cmp.Or(text(durable), text(group))}
 }
 
 // namelessOptions are options of nats.go that leave a subscription ephemeral.
@@ -173,7 +173,7 @@ func mayNameConsumer(options reflect.Value) bool {
 		return true
 	}
 	for i := range options.Len() {
-		option := at(options.Index(i))
+		option := peek.Behind(options.Index(i))
 		isDuration := option.CanInt() // such as nats.AckWait
 		if !isDuration && !slices.ContainsFunc(namelessOptions, sourceOf(option).isIn) {
 			return true
@@ -184,7 +184,7 @@ func mayNameConsumer(options reflect.Value) bool {
 }
 
 func checkJetStream(r reporter, v reflect.Value) queue {
-	initializer := sourceOf(at(v, "consumerBuilder"))
+	initializer := sourceOf(peek.JetStreamConsumer.Of(v))
 	if initializer.isStock(v, "EphemeralConsumer") {
 		r.refuse(perInstance(v, "set ResourceInitializer to GroupedConsumer or ExistingConsumer"))
 		return queue{}
@@ -194,15 +194,14 @@ func checkJetStream(r reporter, v reflect.Value) queue {
 }
 
 func sqlQueue(v reflect.Value) queue {
-	offsets := at(v, "config", "OffsetsAdapter")
-	group := at(v, "config", "ConsumerGroup")
-	hasDefaultTable := stockType(offsets) != "" && isUnset(at(offsets, "GenerateMessagesOffsetsTableName"))
+	offsets := peek.SQLOffsetsAdapter.Of(v)
+	group := peek.ConsumerGroup.Of(v)
+	hasDefaultTable := stockType(offsets) != "" && isUnset(peek.Public(offsets, "GenerateMessagesOffsetsTableName"))
 	if !hasDefaultTable || !group.IsValid() {
 		return ownQueue(v, stockType(offsets) == "")
 	}
 
-	db := at(v, "db")
-	pool := cmp.Or(address(at(db, "SQLBeginner")), address(at(db, "Conn")), address(db), address(v))
+	pool := cmp.Or(address(peek.SQLStdPool.Of(v)), address(peek.SQLPgxPool.Of(v)), address(peek.SQLDatabase.Of(v)), address(v))
 
 	return queue{server: pool, group: "group " + text(group)} // "" is a group, too
 }

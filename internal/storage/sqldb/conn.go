@@ -9,10 +9,11 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // Conn is a connection whose calls return soon after its context has ended, whatever the server does.
@@ -51,7 +52,8 @@ func (d *Dialect) Connect(ctx context.Context, db *sql.DB) (*Conn, error) {
 func (d *Dialect) newConn(db *sql.DB, conn *sql.Conn) *Conn {
 	c := &Conn{Conn: conn, dialect: d, db: db, unwatch: func() bool { return true }}
 	_ = conn.Raw(func(conn any) error {
-		c.Driver, c.socket = conn, layers(conn, func(reflect.Value) {})
+		c.Driver = conn
+		c.socket = peek.Socket(conn)
 		return nil
 	})
 	if secured, ok := c.socket.(*tls.Conn); ok { // its Close would write first
@@ -132,7 +134,7 @@ func (c *Conn) Within(limit time.Duration, ask func() error) error {
 // Discard closes the connection, so that no pool uses it again. Its transaction must have ended.
 func (c *Conn) Discard() {
 	_ = c.Raw(func(conn any) error {
-		layers(conn, closePgx)
+		closePgx(conn)
 		return driver.ErrBadConn
 	})
 }

@@ -1,18 +1,19 @@
 package sqldb
 
 import (
-	"reflect"
 	"sync"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // AttachedToConn returns the value that all has for the driver's connection, until that is closed, or nil. The value
 // may refer to Conn.Driver, but not to c.
 //
-// Its key is the address in an unexported field of sql.Conn, which lives as long as the connection. See ADR 19.
+// The driver's connection cannot be the key: a value that refers to its own key is never collected.
 func AttachedToConn[V any](all *sync.Map, c *Conn) *V {
-	pooled := exported(field(reflect.ValueOf(c.Conn), "dc"))
-	if !pooled.IsValid() {
+	pooled := peek.PooledConn(c.Conn)
+	if pooled == nil {
 		return nil
 	}
-	return AttachedTo[V](all, (*byte)(pooled.UnsafePointer()))
+	return AttachedTo[V](all, pooled)
 }

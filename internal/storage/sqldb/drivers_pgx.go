@@ -9,43 +9,35 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 type pgxConn interface {
 	Close(ctx context.Context) error
-	IsClosed() bool
-}
-
-// findPgx returns the *pgx.Conn in a driver's connection.
-func findPgx(conn any) (pgx reflect.Value, ok bool) {
-	layers(conn, func(layer reflect.Value) {
-		if layer.Type().String() == "pgx.Conn" {
-			pgx = exported(layer)
-		}
-	})
-	return pgx, pgx.IsValid()
 }
 
 // PgxMode returns the DefaultQueryExecMode of a driver's connection, such as "cache statement", or "" if it is unknown.
 func PgxMode(conn any) string {
-	pgx, ok := findPgx(conn)
+	pgx, ok := peek.PgxConn(conn)
 	if !ok {
 		return ""
 	}
 
-	mode := field(result(pgx.MethodByName("Config")), "DefaultQueryExecMode")
+	mode := peek.Public(result(pgx.MethodByName("Config")), "DefaultQueryExecMode")
 	if !mode.IsValid() {
 		return ""
 	}
 	return fmt.Sprint(mode)
 }
 
-// closePgx closes the pgx connection in a layer. Otherwise it would return to its pgxpool.Pool.
-func closePgx(layer reflect.Value) {
-	if layer = exported(layer); !layer.IsValid() {
+// closePgx closes the pgx connection in a driver's connection. Otherwise it would return to its pgxpool.Pool.
+func closePgx(driverConn any) {
+	pgx, ok := peek.PgxConn(driverConn)
+	if !ok {
 		return
 	}
-	if conn, ok := reflect.TypeAssert[pgxConn](layer); ok {
+	if conn, ok := reflect.TypeAssert[pgxConn](pgx); ok {
 		ctx, cancel := context.WithTimeout(context.Background(), grace)
 		defer cancel()
 		_ = conn.Close(ctx)
@@ -59,7 +51,7 @@ type (
 
 // resetPgxPool renews the pgxpool.Pool below db, if there is one and it has idle connections.
 func resetPgxPool(db *sql.DB) {
-	v := exported(field(field(reflect.ValueOf(db), "connector"), "pool"))
+	v := peek.PgxPool(db)
 	if !v.IsValid() {
 		return
 	}
@@ -83,7 +75,7 @@ var (
 // unlimitedConnect2 reports whether a connection of pgx.Connect2 has several hosts and no connect_timeout. Its
 // configuration keeps only the connection string, so settings in a service file are not seen.
 func unlimitedConnect2(config reflect.Value) bool {
-	text := field(config, "Connect2String")
+	text := peek.Public(config, "Connect2String")
 	if text.Kind() != reflect.String {
 		return false
 	}
@@ -101,7 +93,7 @@ type pgxTypes interface {
 // ScanWithPgx converts a value that package sql has read into a destination that only pgx knows, such as a slice.
 // conn is the argument of sql.Conn.Raw, and typeName that of sql.ColumnType. ok is false for other drivers.
 func ScanWithPgx(conn any, typeName string, value, dest any) (ok bool, err error) {
-	pgx, ok := findPgx(conn)
+	pgx, ok := peek.PgxConn(conn)
 	if !ok {
 		return false, nil
 	}
@@ -136,7 +128,7 @@ func pgxOID(types reflect.Value, typeName string) uint32 {
 	if !find.IsValid() || find.Type().NumIn() != 1 || find.Type().NumOut() == 0 {
 		return 0
 	}
-	found := field(find.Call([]reflect.Value{reflect.ValueOf(strings.ToLower(typeName))})[0], "OID")
+	found := peek.Public(find.Call([]reflect.Value{reflect.ValueOf(strings.ToLower(typeName))})[0], "OID")
 	if !found.IsValid() {
 		return 0
 	}

@@ -6,6 +6,8 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // ErrUnresponsive means that a limit of this package has passed. It is a net.Error, so stores class it as an outage.
@@ -46,7 +48,7 @@ func SQLState(err error) string {
 // routine returns the function of PostgreSQL that raised an error. Unlike the message, it is never translated.
 func routine(err error) string {
 	if e, ok := errors.AsType[stateError](err); ok {
-		return field(reflect.ValueOf(e), "Routine").String()
+		return peek.Public(reflect.ValueOf(e), "Routine").String()
 	}
 	if e, ok := errors.AsType[fieldsError](err); ok {
 		return e.Field('R')
@@ -58,7 +60,7 @@ func routine(err error) string {
 func constraint(err error) string {
 	if e, ok := errors.AsType[stateError](err); ok {
 		for _, name := range []string{"Constraint", "ConstraintName"} { // lib/pq, pgx
-			if f := field(reflect.ValueOf(e), name); f.Kind() == reflect.String {
+			if f := peek.Public(reflect.ValueOf(e), name); f.Kind() == reflect.String {
 				return f.String()
 			}
 		}

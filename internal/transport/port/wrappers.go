@@ -6,6 +6,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/peek"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -78,7 +79,7 @@ func brokerField(wrapper reflect.Value) reflect.Value {
 		return reflect.Value{}
 	}
 
-	for _, field := range wrapper.Fields() {
+	for _, field := range peek.EveryField(wrapper) {
 		if !field.Type().Implements(reflect.TypeFor[broker.Broker]()) || field.IsZero() {
 			continue
 		}

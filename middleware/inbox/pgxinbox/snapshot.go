@@ -12,6 +12,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/sekali-mq/sekali/internal/base/peek"
 )
 
 // snapshot returns arguments that share no mutable memory with args. ok is false if that is not possible, or if args
@@ -96,7 +98,7 @@ func detach(v reflect.Value, at place) bool {
 	case at.depth > maxDepth:
 		return false
 	case kind == reflect.Struct:
-		for _, field := range v.Fields() {
+		for _, field := range peek.EveryField(v) {
 			if !detach(field, at) {
 				return false
 			}

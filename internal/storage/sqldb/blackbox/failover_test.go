@@ -143,8 +143,8 @@ func refusedCommit(t *testing.T, driver, dsn string) {
 }
 
 func missingTimeout(t *testing.T, driver, dsn string) {
-	if driver == "mysql" {
-		t.Skip("it takes one host")
+	if driver == "mysql" || driver == "postgres" {
+		t.Skip("only pgx shows its hosts")
 	}
 
 	s := newService(t, driver, dsn, time.Hour)
@@ -154,13 +154,11 @@ func missingTimeout(t *testing.T, driver, dsn string) {
 	both := fmt.Sprintf("host=127.0.0.1,127.0.0.1 port=%d,%s user=%s password='%s' dbname=%s sslmode=disable",
 		c.Port, second, c.User, c.Password, c.Database)
 
-	cases := map[string]bool{s.dsn: false, both: true, both + " connect_timeout=30": false}
-	if driver != "postgres" { // only pgx takes a list of hosts before the path
-		first := fmt.Sprintf(":%d", c.Port)
-		url := strings.Replace(s.dsn, first, first+",127.0.0.1:"+second, 1)
-		cases[url] = true
-		cases[url+"&connect_timeout=30"] = false
-		cases[s.dsn+"&application_name=a,b"] = false
+	first := fmt.Sprintf(":%d", c.Port)
+	url := strings.Replace(s.dsn, first, first+",127.0.0.1:"+second, 1)
+	cases := map[string]bool{
+		s.dsn: false, both: true, both + " connect_timeout=30": false,
+		url: true, url + "&connect_timeout=30": false, s.dsn + "&application_name=a,b": false,
 	}
 
 	for dsn, want := range cases {

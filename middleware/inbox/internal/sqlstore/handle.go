@@ -10,6 +10,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/base/peek"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -337,7 +338,7 @@ func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) 
 		return checked, nil
 	}
 
-	query := text(stmt)
+	query := peek.StmtText(stmt)
 	if _, err := h.enter(query); err != nil {
 		return nil, err
 	}

@@ -1,12 +1,9 @@
 package watermillcheck
 
 import (
-	"reflect"
 	"runtime"
 	"strings"
 	"sync"
-
-	"github.com/ThreeDotsLabs/watermill/message"
 )
 
 // stock is a set of Watermill's stock middleware. A router does not tell which middleware it has, so the call stack is
@@ -85,43 +82,3 @@ func callSiteAt(pc uintptr) (site callSite) {
 	callSites.Store(pc, site)
 	return site
 }
-
-// DropsKnownIDs reports whether p, or a publisher that it decorates, is watermill-nats with TrackMsgId. It is false for
-// a publisher whose fields it does not know.
-func DropsKnownIDs(p message.Publisher) bool { return tracksIDs(reflect.ValueOf(p), 8) }
-
-func tracksIDs(v reflect.Value, layers int) bool {
-	if v = reflect.Indirect(v); v.Kind() != reflect.Struct || layers == 0 {
-		return false
-	}
-	if jetStream := field(field(v, "config"), "JetStream"); isTrue(field(jetStream, "TrackMsgId")) {
-		return !isTrue(field(jetStream, "Disabled"))
-	}
-
-	for _, inner := range v.Fields() {
-		if !inner.Type().Implements(reflect.TypeFor[message.Publisher]()) {
-			continue
-		}
-		if inner.Kind() == reflect.Interface {
-			inner = inner.Elem()
-		}
-		if tracksIDs(inner, layers-1) {
-			return true
-		}
-	}
-
-	return false
-}
-
-// field returns the zero Value if v has no such field of its own.
-func field(v reflect.Value, name string) reflect.Value {
-	if v.Kind() == reflect.Struct {
-		if f, ok := v.Type().FieldByName(name); ok && len(f.Index) == 1 {
-			return v.Field(f.Index[0])
-		}
-	}
-
-	return reflect.Value{}
-}
-
-func isTrue(v reflect.Value) bool { return v.Kind() == reflect.Bool && v.Bool() }
