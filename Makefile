@@ -85,7 +85,7 @@ MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox mi
 	internal/delivery/settle internal/transport/tablequeue internal/transport/pump)
 
 # The packages whose quick tests "make test" runs. Most of its time goes into compiling and linking, so each package counts.
-FIRST_CHECK = $(SIMULATION) ./dlq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
+FIRST_CHECK = $(SIMULATION) ./dlq ./dlq/internal/dead $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
 	$(filter-out $(MESSAGE_PATH),$(INVARIANTS)) $(CONTRACT) ./examples/quickstart
 
 # The brokers whose conformance suite needs Java. The suites of the other brokers and of the stores are among the quick tests.

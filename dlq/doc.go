@@ -13,7 +13,7 @@
 // copy.
 //
 // The consumer's claims give each letter a [Verdict]. A redrive sends no letter that may have been processed, unless an
-// operator sets [RedriveConfig.AcceptUnknown] or [RedriveConfig.AsNew].
+// operator sets RedriveConfig.AcceptUnknown or RedriveConfig.AsNew.
 //
 // A letter's age, which is compared with its consumer's horizon, is the age of its last attempt. So a duplicate that
 // arrives after its claim was purged is new to a redrive, as it is to the consumer.
@@ -70,7 +70,7 @@
 // with Sekali, which can skip the copy. An operator decides about the other letters.
 //
 // A run takes only the letters that its plan has shown. It leaves out and names a letter that someone has edited, parked,
-// discarded or redriven since. An override, such as [RedriveConfig.AcceptUnknown], no longer applies to a letter whose
+// discarded or redriven since. An override, such as RedriveConfig.AcceptUnknown, no longer applies to a letter whose
 // verdict has changed. After a run is cancelled, its letters cannot be changed for 31 s, because a process that was only
 // suspended could still publish its batch.
 //
@@ -88,7 +88,7 @@
 // asks before it sends it. If an edit has changed a letter's key, so that the earlier key stays unclaimed, the CLI names the
 // letter and asks before it sends it.
 //
-// [RedriveConfig.AsNew] leaves a letter its key while that key has no claim. Under a new key, the message would be processed
+// RedriveConfig.AsNew leaves a letter its key while that key has no claim. Under a new key, the message would be processed
 // now, and again when its producer resends it or a replay finds it missing. If letters with different contents wait under
 // such a key, only the first is sent. Repeat the redrive when that letter is processed.
 //

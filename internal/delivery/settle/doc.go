@@ -33,7 +33,7 @@
 //
 // # Delivery limits
 //
-// RabbitMQ's quorum queues drop a message that has been returned too often. pause.go and dlq/collect_wait.go keep waiting
+// RabbitMQ's quorum queues drop a message that has been returned too often. pause.go and dlq/internal/collect keep waiting
 // messages below that limit, with watcher.go, suspension.go and renewal.go in router/rabbit. A suspension closes the
 // consumer's channel, and a renewal replaces a message with a confirmed copy. Each cause of a return has its protection:
 //

@@ -23,11 +23,12 @@ var knowBrokers = slices.Concat(
 // notAKind lists by package the findings that do not depend on a broker's kind. Each entry allows one occurrence.
 var notAKind = map[string][]string{
 	// A flag or a column has this name.
-	"cmd/sekali": {`"amqp"`, `"amqp"`, `"amqp"`, `"amqp"`, `a.flags.broker != ""`, `a.flags.broker != ""`},
-	"dlq":        {`"amqp"`, `"amqp"`, `on.Broker != ""`}, // and see stack
+	"cmd/sekali":           {`"amqp"`, `"amqp"`, `"amqp"`, `"amqp"`, `a.flags.broker != ""`, `a.flags.broker != ""`},
+	"dlq/internal/collect": {`"amqp"`, `"amqp"`},
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
 	"dlq/console":             {`own == ""`},
+	"dlq/internal/dead":       {`on.Broker != ""`},
 	"internal/delivery/stack": {`on.Broker != ""`, `on.Broker != ""`},
 	"router/service":          {`a.broker.Name() == ""`},
 	"internal/transport/port": {

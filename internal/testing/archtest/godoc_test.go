@@ -1,6 +1,7 @@
 package archtest
 
 import (
+	"cmp"
 	"go/ast"
 	"go/doc"
 	markup "go/doc/comment"
@@ -38,7 +39,8 @@ func TestAliasesListTheirFields(t *testing.T) {
 			}
 
 			checked++
-			if got, want := listedFields(alias.Doc), exportedFields(hidden); !slices.Equal(got, want) {
+			got, want := byAliases(p, listedFields(alias.Doc)), byAliases(p, exportedFields(hidden))
+			if !slices.Equal(got, want) {
 				t.Errorf("%s.%s: its comment lists the fields %q, want %q", name, alias.Name, got, want)
 			}
 		}
@@ -88,11 +90,28 @@ func exportedFields(s *ast.StructType) (all []string) {
 	return all
 }
 
-// listedFields returns "Name type" for each indented line of a comment.
+// byAliases writes the types of fields as the users of p know them: by its alias, if it has one.
+func byAliases(p *doc.Package, fields []string) []string {
+	aliases := make(map[string]string)
+	for _, t := range p.Types {
+		if other, ok := declaredAs(t).(*ast.SelectorExpr); ok {
+			aliases[types.ExprString(other)] = t.Name
+		}
+	}
+
+	for i, field := range fields {
+		fields[i] = qualifiedName.ReplaceAllStringFunc(field, func(name string) string { return cmp.Or(aliases[name], name) })
+	}
+
+	return fields
+}
+
+var qualifiedName = regexp.MustCompile(`\w+\.\w+`)
+
+// listedFields returns "Name type" for each indented line of a comment, unless it only continues a remark.
 func listedFields(text string) (all []string) {
 	for line := range strings.Lines(text) {
-		if strings.HasPrefix(line, "\t") {
-			field, _, _ := strings.Cut(line, "//")
+		if field, _, _ := strings.Cut(line, "//"); strings.HasPrefix(line, "\t") && strings.TrimSpace(field) != "" {
 			all = append(all, strings.Join(strings.Fields(field), " "))
 		}
 	}

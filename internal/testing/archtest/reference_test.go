@@ -37,12 +37,14 @@ var configurations = []struct{ file, name string }{
 	{"middleware/inbox/purge.go", "PurgeOptions"},
 	{"dlq/open.go", "Config"},
 	{"dlq/collect.go", "CollectorConfig"},
-	{"dlq/redrive.go", "RedriveConfig"},
+	{"dlq/internal/redrive/redrive.go", "Config"},
 	{"dlq/console/console.go", "Config"},
 }
 
 // publicNames are the aliases by which users know the internal ones among them.
-var publicNames = map[string]string{"stack.Settings": "middleware.StackConfig", "stack.Config": "middleware.Config"}
+var publicNames = map[string]string{
+	"stack.Settings": "middleware.StackConfig", "stack.Config": "middleware.Config", "redrive.Config": "dlq.RedriveConfig",
+}
 
 func TestConfigurationReferenceIsCurrent(t *testing.T) {
 	const (
