@@ -147,7 +147,7 @@ linters:
           - usetesting # the test's context is cancelled before cleanup runs
       - path: internal/testing/archtest/
         linters: [musttag] # JSON between Go programs has Go's names
-      - path: examples/|cmd/
+      - path: examples/|internal/ops/cli/
         linters: [noctx]
       - path: ^tools/ # developers run it on servers of their own, and its processes speak JSON with each other
         linters: [errchkjson, gosec, musttag, noctx]

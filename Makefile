@@ -57,7 +57,7 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 test-race-quick test-race test-delivery: export GOEXPERIMENT := nosizespecializedmalloc
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest dlq router/service/servicetest middleware/outbox \
+LONGEST := internal/ops/cli router/service dlq/replay middleware/sekalitest dlq router/service/servicetest middleware/outbox \
 	$(addprefix internal/testing/inttest/,operators/console databases/transactions costs brokers/returns brokers/producers \
 		upgrade/formats brokers contract/crashes databases) \
 	router/service/internal/blackbox router/activemq router/kafka router/rabbit middleware/inbox/mysqlinbox middleware/inbox/pginbox middleware/calls
@@ -176,7 +176,7 @@ REPOSITORIES := $(addprefix ./internal/testing/inttest/,databases/joining databa
 # Only these run with the race detector. It makes the others too slow for their own deadlines.
 DELIVERY := ./middleware/order ./router/service/internal/blackbox ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
 	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
-MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/operators/console
+MILLION := ./dlq ./internal/ops/cli ./middleware/outbox ./internal/testing/inttest/operators/console
 
 LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
@@ -244,7 +244,7 @@ ON_VERSIONS = $(USE_VERSIONS) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_SER
 	scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS)
 
 # The packages whose behaviour depends on the version of a server.
-ON_SERVERS := ./cmd/sekali/... ./router/service ./router/service/internal/blackbox ./dlq/... ./router/rabbit \
+ON_SERVERS := ./internal/ops/cli/... ./router/service ./router/service/internal/blackbox ./dlq/... ./router/rabbit \
 	$(addprefix ./middleware/,outbox inbox/mysqlinbox inbox/pginbox inbox/pgxinbox inbox/internal/... inbox calls order) \
 	$(addprefix ./internal/,testing/inttest/brokers core/join/... storage/... transport/amqpdial)
 
@@ -269,7 +269,7 @@ test-returns:
 	@: "$${SEKALI_RABBITMQ_URL:?name a RabbitMQ 4.3}" "$${SEKALI_RABBITMQ_MANAGEMENT_URL:?name its management API}"
 	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS=rabbitmq-server=4.3 SEKALI_SERVICES=required \
 		scripts/services run --instance $@ postgres mariadb -- $(CHECK_VERSIONS) \
-		bash -c 'go test -run "$(RETURNS)" -skip "Kafka|$(TIMED)" "$$@" ./router/rabbit ./dlq ./cmd/sekali && \
+		bash -c 'go test -run "$(RETURNS)" -skip "Kafka|$(TIMED)" "$$@" ./router/rabbit ./dlq ./internal/ops/cli && \
 			go -C internal/testing/inttest test -tags long "$$@" ./brokers/returns' \
 		$@ -count 1 -vet=off -shuffle=on -parallel 6 -timeout 40m $(TESTFLAGS)
 

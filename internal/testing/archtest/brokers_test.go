@@ -23,8 +23,10 @@ var knowBrokers = slices.Concat(
 // notAKind lists by package the findings that do not depend on a broker's kind. Each entry allows one occurrence.
 var notAKind = map[string][]string{
 	// A flag or a column has this name.
-	"cmd/sekali":           {`"amqp"`, `"amqp"`, `"amqp"`, `"amqp"`, `a.flags.broker != ""`, `a.flags.broker != ""`},
-	"dlq/internal/collect": {`"amqp"`, `"amqp"`},
+	"dlq/internal/collect":        {`"amqp"`, `"amqp"`},
+	"internal/ops/cli":            {`"amqp"`},
+	"internal/ops/cli/brokers":    {`"amqp"`, `a.Flags.Broker != ""`, `a.Flags.Broker != ""`},
+	"internal/ops/cli/invocation": {`"amqp"`, `"amqp"`},
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
 	"dlq/console":             {`own == ""`},

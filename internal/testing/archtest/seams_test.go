@@ -14,7 +14,7 @@ import (
 
 // foreignTexts are the files that read errors of a server, a library or a user's key func, which have no code.
 var foreignTexts = []string{
-	"cmd/sekali/internal/config/config.go", "cmd/sekali/internal/source/explain.go", "cmd/sekali/typos.go",
+	"internal/ops/cli/config/config.go", "internal/ops/cli/source/explain.go", "internal/ops/cli/usage/typos.go",
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
 	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
 	"internal/transport/login/errors.go", "internal/delivery/watermillcheck/outage.go",
