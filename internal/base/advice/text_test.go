@@ -62,3 +62,12 @@ func TestACommandInAStoredTextIsNeitherWrappedNorCut(t *testing.T) {
 		}
 	}
 }
+
+func TestPluralsAreRight(t *testing.T) {
+	t.Parallel()
+	for want, got := range map[string]string{"1 process": Plural(1, "process"), "2 processes": Plural(2, "process"), "0 letters": Plural(0, "letter")} {
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -166,15 +165,6 @@ func TestAURLAtTheWrongPlaceIsNotRepeated(t *testing.T) {
 			if text := r.out + r.errText; strings.Contains(text, "pass-word") || strings.Contains(text, "pass/word") {
 				t.Errorf("sekali %s %s printed the password:\n%s", command, dsn, text)
 			}
-		}
-	}
-}
-
-func TestPluralsAreRight(t *testing.T) {
-	t.Parallel()
-	for want, got := range map[string]string{"1 process": advice.Plural(1, "process"), "2 processes": advice.Plural(2, "process"), "0 letters": advice.Plural(0, "letter")} {
-		if got != want {
-			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
