@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 const wrappedBody = `{"item":"lämp"}`
@@ -104,8 +105,10 @@ func TestAnyJSONBodyLeavesItsWrapperUnchanged(t *testing.T) {
 		for i := range text {
 			text[i] = alphabet[random.IntN(len(alphabet))]
 		}
-		body, _ := json.Marshal(string(text))
-		quoted, _ := json.Marshal(string(body))
+		body, err := json.Marshal(string(text))
+		testkit.Must(t, err)
+		quoted, err := json.Marshal(string(body))
+		testkit.Must(t, err)
 
 		l := r.store(r.wrapper(nil, `"{\"item\":\"lämp\"}"`, string(quoted), "event_id", "other", "MessageId", "ClusterId"))
 		if l.Queue != queue || string(l.Message.Body) != string(body) {

@@ -130,7 +130,7 @@ func (l privateLetters) Queues(ctx context.Context, b Broker) (all []Status, err
 }
 
 func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []driver.Action, err error) {
-	return actions.ActionsOf(ctx, l.table, id)
+	return actions.OfNote(ctx, l.table, id)
 }
 
 func (l privateLetters) Actions(ctx context.Context, limit int) (all []driver.Action, err error) {

@@ -14,8 +14,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// ActionsOf returns what was done to letters with a Note.ID, oldest first. It does not read the inboxes.
-func ActionsOf(ctx context.Context, l *store.Table, id string) (all []driver.Action, err error) {
+// OfNote returns what was done to letters with a Note.ID, oldest first. It does not read the inboxes.
+func OfNote(ctx context.Context, l *store.Table, id string) (all []driver.Action, err error) {
 	defer store.Explainf(&err, "read the audit log")
 	err = l.Read(ctx, func(q *store.Tx) { all = readActions(q, " WHERE action_id = ? ORDER BY id", id) })
 

@@ -56,6 +56,7 @@ func (m *Message) unwrapEasyNetQ(source string) (*Message, error) {
 	}
 
 	var wrapper easyNetQError
+	//nolint:musttag // the properties have the same names in EasyNetQ
 	if err := json.Unmarshal(bytes.TrimPrefix(m.Body, []byte("\ufeff")), &wrapper); err != nil {
 		return m, fmt.Errorf("EasyNetQ's error message cannot be read: %w", err)
 	}
@@ -89,11 +90,12 @@ func (m *Message) unwrapEasyNetQ(source string) (*Message, error) {
 func easyNetQBody(text string) ([]byte, error) {
 	body := []byte(text)
 	decoded, err := base64.StdEncoding.Strict().DecodeString(text)
+	mayBeBase64 := err == nil && len(decoded) > 0
 
 	switch {
 	case strings.ContainsRune(text, utf8.RuneError):
 		return body, errors.New("EasyNetQ may have damaged a binary body")
-	case err != nil, len(decoded) == 0, json.Valid(body):
+	case !mayBeBase64, json.Valid(body):
 		return body, nil
 	case json.Valid(decoded):
 		return decoded, nil

@@ -235,7 +235,7 @@ func adding(headers amqp.Table) func(amqp.Delivery) amqp.Publishing {
 // wrapping returns a function that fails as EasyNetQ does. headers are the payment's, as its serializer writes them.
 func wrapping(headers string) func(amqp.Delivery) amqp.Publishing {
 	return func(d amqp.Delivery) amqp.Publishing {
-		text, _ := json.Marshal(string(d.Body))
+		text, _ := json.Marshal(string(d.Body)) //nolint:errchkjson // it is a string
 		body := fmt.Appendf(nil, `{"RoutingKey":%q,"Exchange":%q,"Queue":"pay",
 			"Exception":"System.Exception: card declined\r\n   at Shop.Pay()","Message":%s,"DateTime":"2026-07-01T10:00:00.1234567Z",
 			"BasicProperties":{"ContentType":"application/json","ContentEncoding":"utf-8","DeliveryMode":2,"Priority":3,

@@ -73,6 +73,23 @@ func TestNoPackageImportsFromAHigherLayer(t *testing.T) {
 	}
 }
 
+func TestNoGroupOfCommandsImportsAnother(t *testing.T) {
+	groups := in(path.Join(module, "internal/ops/cli"), "status", "console", "explain", "dlq", "waiting", "outbox", "calls",
+		"order", "erase", "inbox", "offsets", "migrate", "environment", "recovery")
+
+	all := list(t)
+	for _, group := range groups {
+		if len(all[group].Deps) == 0 {
+			t.Errorf("%s does not exist", folder(group))
+		}
+		for _, dep := range all[group].Deps {
+			if slices.Contains(groups, dep) {
+				t.Errorf("%s depends on %s: move what they share to a package of its own", folder(group), folder(dep))
+			}
+		}
+	}
+}
+
 func TestAnImportFromAboveIsRefused(t *testing.T) {
 	for from, to := range map[string]string{
 		"internal/base/advice":         "internal/core/txn",
