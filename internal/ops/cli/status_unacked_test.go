@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -49,12 +50,17 @@ func (s *blockedService) block() error {
 	return nil
 }
 
-// awaitStatus writes heartbeats until status has a text.
-func (s *blockedService) awaitStatus(text string) (r result) {
-	testkit.Until(s.t, "status says "+text, func() bool {
+// awaitBacklog waits for a count, which may be a lower bound. A blocked handler counts as stalled after some seconds.
+func (s *blockedService) awaitBacklog(n int) {
+	s.awaitStatus(fmt.Sprintf(`(running|stalled) %d\+? `, n))
+}
+
+// awaitStatus writes heartbeats until status matches a pattern.
+func (s *blockedService) awaitStatus(pattern string) (r result) {
+	testkit.Until(s.t, "status says "+pattern, func() bool {
 		inboxlink.Of(s.Inbox()).Heartbeat()
 		r = s.operator.call("status")
-		return strings.Contains(strings.Join(strings.Fields(r.out), " "), text)
+		return regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(r.out), " "))
 	})
 
 	return r
@@ -98,10 +104,10 @@ func TestStatusCountsTheMessagesThatAnInstanceHasPrefetched(t *testing.T) {
 			// Otherwise status would wait to see whether the consumer takes any messages.
 			inboxlink.Of(s.Inbox()).History.Tally("orders").Count(history.Counts{Processed: 1})
 			publishOrdersOfOneCustomer(t, url, "", "orders", orders)
-			s.awaitStatus(fmt.Sprint("running ", orders)) // with a "+" while RabbitMQ counts a consumer that was replaced
+			s.awaitBacklog(orders) // with a "+" while RabbitMQ counts a consumer that was replaced
 
 			s.finish()
-			s.awaitStatus("running 0 0").wants(exitDone, "Healthy")
+			s.awaitStatus("running 0 0 .*Healthy").wants(exitDone)
 		})
 	}
 }
@@ -118,5 +124,5 @@ func TestStatusCountsTheMessagesThatAWatermillApplicationHasPrefetched(t *testin
 	testkit.Serve(t, s)
 
 	publishOrdersOfOneCustomer(t, config.Connection.AmqpURI, "orders", "", 1)
-	s.awaitStatus("running 1") // with a "+" until the instance has counted its queue
+	s.awaitBacklog(1) // with a "+" until the instance has counted its queue
 }
