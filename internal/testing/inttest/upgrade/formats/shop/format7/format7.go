@@ -14,12 +14,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/internal/mill"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -155,11 +154,7 @@ func (s *Service) addEffect(ctx context.Context, account, id string) error {
 // RedriveKey sends the dead letter with this idempotency key to its queue in the table.
 func (s *Service) RedriveKey(key string) {
 	s.t.Helper()
-	transport := mill.NewBroker(mill.NewHost(nil, slog.New(slog.DiscardHandler)), nil)
-	b, err := sqlqueue.Open(s.t.Context(), s.DB, transport, sqlqueue.Config{})
-	shop.Must(s.t, err)
-	defer b.Close()
-
-	_, err = s.Letters.Redrive(s.t.Context(), b.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Key: key}, Note: shop.Note})
+	queues := private.Of(s.App).Broker.ToQueues()
+	_, err := s.Letters.Redrive(s.t.Context(), queues, dlq.RedriveConfig{Filter: dlq.Filter{Key: key}, Note: shop.Note})
 	shop.Must(s.t, err)
 }

@@ -2,7 +2,6 @@ package format8
 
 import (
 	"errors"
-	"log/slog"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
@@ -10,10 +9,9 @@ import (
 	client "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router/internal/mill"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -97,13 +95,9 @@ func (s *Desk) SendTicket(id, to string) {
 // RedriveAll sends the waiting dead letters to their queue in the table.
 func (s *Desk) RedriveAll() {
 	s.t.Helper()
-	transport := mill.NewBroker(mill.NewHost(nil, slog.New(slog.DiscardHandler)), nil)
-	b, err := sqlqueue.Open(s.t.Context(), s.DB, transport, sqlqueue.Config{})
-	shop.Must(s.t, err)
-	defer b.Close()
-
+	queues := private.Of(s.App).Broker.ToQueues()
 	all := dlq.RedriveConfig{Filter: dlq.Filter{Queue: "desk"}, Note: shop.Note}
-	_, err = s.Letters.Redrive(s.t.Context(), b.ToQueues(), all)
+	_, err := s.Letters.Redrive(s.t.Context(), queues, all)
 	shop.Must(s.t, err)
 }
 
