@@ -124,13 +124,13 @@ func (k *checker) found(severity, what, name string, text advice.Text) {
 func (k *checker) inbox(ctx context.Context, o *databases.Inbox, queues map[string]driver.Topology) error {
 	var remarks remarks
 	faults := k.faults
-	if err := databases.Open(ctx, k.app.App, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
+	if err := databases.Open(ctx, k.App, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
 		k.found("fault", "inbox", o.Name, source.Sentence(err).For(advice.Checker))
 		return nil
 	}
 	k.parts(ctx, o) // also for an inbox that repeats another, because it may have another user
 	complete := k.faults == faults
-	if databases.Repeats(ctx, k.app.App, *o, k.seen) {
+	if databases.Repeats(ctx, k.App, *o, k.seen) {
 		if complete {
 			k.found("ok", "inbox", o.Name, advice.Textf("the same as inbox %s", k.Aliases[o.Name]))
 		}
@@ -233,9 +233,9 @@ func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
 }
 
 func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology, management, from string) error {
-	b, err := brokers.Connect(ctx, k.app.App)
+	b, err := brokers.Connect(ctx, k.App)
 	if err != nil {
-		_, from := brokers.URL(k.app.App)
+		_, from := brokers.URL(k.App)
 		k.found("fault", "broker", from, advice.Of(err))
 		return nil
 	}

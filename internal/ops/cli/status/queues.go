@@ -294,7 +294,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	for _, share := range s.Shares() {
 		a.letterNotes(table, share)
 	}
-	views.Uncollected(a.App, table.Notef, s.Status)
+	views.Uncollected(table.Notef, s.Status)
 	a.failureNotes(table, s)
 }
 

@@ -58,7 +58,7 @@ func Backlog(ctx context.Context, a *invocation.App, l *databases.Letters, f dlq
 			advice.Textf(": %s", advice.SetBroker("set SEKALI_AMQP_URL")))
 	}
 	for _, s := range backlog.Uncollected {
-		Uncollected(a, a.Stderr.Linef, s)
+		Uncollected(a.Stderr.Linef, s)
 	}
 	Problems(a, backlog.Problems())
 
@@ -114,7 +114,7 @@ func Problems(a *invocation.App, all []problem.Problem) {
 }
 
 // Uncollected prints how many dead letters are not in the table.
-func Uncollected(a *invocation.App, notef func(format string, args ...any), s dlq.Status) {
+func Uncollected(notef func(format string, args ...any), s dlq.Status) {
 	if s.Broker == nil {
 		return
 	}
