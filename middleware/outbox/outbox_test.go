@@ -144,7 +144,7 @@ func TestRefusedMessage(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
-		r.relay(r.target)
+		stop := r.relay(r.target)
 		r.handle("k", func(ctx context.Context) error {
 			if err := r.outbox.Publish("nowhere", event(ctx, "1", "a"), event(ctx, "2", "b")); err != nil {
 				return err
@@ -159,12 +159,17 @@ func TestRefusedMessage(t *testing.T) {
 			time.Since(aside[0].WrittenAt) > time.Minute || time.Since(aside[0].RefusedAt) > time.Minute {
 			t.Fatalf("set aside: %+v", aside)
 		}
+		stop() // or it would send them by itself as soon as they have a queue
 		r.queue("nowhere")
 		testkit.Must(r, r.outbox.Discard(r.Context(), note, aside[1].ID))
 		if err := r.outbox.Retry(r.Context(), note, aside[0].ID, aside[1].ID); err == nil {
 			t.Error("a message that does not exist was sent again")
 		}
 		testkit.Must(r, r.outbox.Retry(r.Context(), note, aside[0].ID))
+		if n := r.countAside(); n != 0 {
+			t.Errorf("%d messages are still set aside", n)
+		}
+		r.relay(r.target)
 		same(t, "sent again", bodies(r.receive("nowhere", 1)), []string{"a"})
 	})
 }
