@@ -66,8 +66,8 @@
 // does, and as "sekali status" does. The customers and the services' own tables say which work is due:
 //   - Whenever work has been due for five minutes, there is a problem. One has the kind that names the incident.
 //     The exception is the time that instances need to learn of "sekali resume".
-//   - Before an incident, and throughout rolling deploys, bursts and idle periods, the headline is "Healthy".
-//   - It is "Healthy" again 30 s after a restart of 3 s, and 150 s after an incident's work is done.
+//   - Before an incident, and throughout rolling deploys, bursts and idle periods, the system is healthy.
+//   - It is healthy again 30 s after a restart of 3 s, and 150 s after an incident's work is done.
 //
 // # Lanes
 //

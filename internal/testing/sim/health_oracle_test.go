@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/ops/health"
+	"github.com/sekali-mq/sekali/internal/ops/queues"
 	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -102,6 +103,11 @@ func (s *shift) look(reader string, read func() health.Health) health.Health {
 func (s *shift) isGreen(h health.Health) bool {
 	if s.seesNoBroker {
 		return h.Headline() == "No known problems" && len(h.Caveats) == 0
+	}
+
+	// The simulated transport does not say what it has prefetched, so its backlogs are lower bounds.
+	if slices.ContainsFunc(h.Queues, func(q queues.Queue) bool { return q.Unacked().Partial }) {
+		return h.Headline() == "No known problems" && h.Healthy()
 	}
 
 	return h.Headline() == "Healthy"

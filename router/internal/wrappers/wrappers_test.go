@@ -179,7 +179,7 @@ func TestAServiceWarnsOfAWrapperThatHidesItsTransport(t *testing.T) {
 
 	var log testkit.Log
 	openOn(t, db, embedding{transport}, log.Logger())
-	testkit.Says(t, log.String(), "blackbox.embedding", "Unwrap() broker.Broker")
+	testkit.Says(t, log.String(), "wrappers.embedding", "Unwrap() broker.Broker")
 }
 
 // countingDelays overrides Delay.
