@@ -18,10 +18,15 @@ func TestAllocations(t *testing.T) {
 	const most = 36 // of Do and the store, without the handler's own
 	synctest.Test(t, func(t *testing.T) {
 		b := newBench(t, inbox.Config{})
+		keys := make([]string, 256) // made beforehand, because most of them allocate
+		for i := range keys {
+			keys[i] = fmt.Sprint(i)
+		}
+
 		n := 0
 		handle := func() {
 			n++
-			out, err := b.box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: fmt.Sprint(n)}, func(ctx context.Context) error {
+			out, err := b.box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: keys[n]}, func(ctx context.Context) error {
 				_, err := pgxinbox.Tx(ctx)
 				return err
 			})
