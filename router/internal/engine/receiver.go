@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -29,6 +30,7 @@ func (e *Engine) subscribe(ctx context.Context, c *consumer) (<-chan *message.Me
 		}
 	}
 
+	e.receiver.incomplete.Store(true)
 	none := make(chan *message.Message)
 	close(none)
 
@@ -64,10 +66,28 @@ type receiver struct {
 	closing chan struct{}
 	done    chan struct{} // closed when run has returned
 	late    bool          // run has given up on the handlers
+
+	incomplete atomic.Bool // a failure or a stop has kept a consumer from subscribing
 }
 
 func newReceiver(e *Engine) *receiver {
 	return &receiver{engine: e, running: make(chan struct{}), closing: make(chan struct{}), done: make(chan struct{})}
+}
+
+// awaitQueues waits for the start, and reports whether every handler has its queue. An event that is sent earlier misses the
+// queues that are not bound yet. A stop that follows a whole start does not change the answer, however late the caller asks.
+func (r *receiver) awaitQueues(stopped <-chan struct{}) bool {
+	select {
+	case <-r.running:
+	case <-stopped:
+	}
+
+	select {
+	case <-r.running:
+		return !r.incomplete.Load()
+	default:
+		return false
+	}
 }
 
 // run returns when all subscriptions have ended, or when close returns.

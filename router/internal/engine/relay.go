@@ -14,23 +14,12 @@ import (
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
 type readyReporter interface{ Ready() error }
 
-// subscribed waits for the start, and reports whether every handler has its queue. An event that is sent earlier
-// misses the queues that are not bound yet.
-func (e *Engine) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
-	select {
-	case <-e.receiver.running: // also after a start that failed or was interrupted, see subscribe
-		return ctx.Err() == nil && e.failed() == nil
-	case <-stopped:
-		return false
-	}
-}
-
 // relay sends the messages of the outbox until stop is called. If it cannot, it stops the consumers.
 func (e *Engine) relay(ctx context.Context) (stop func() error) {
 	relaying, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	ended := make(chan error, 1)
 	go func() {
-		if !e.subscribed(ctx, relaying.Done()) {
+		if !e.receiver.awaitQueues(relaying.Done()) {
 			<-relaying.Done()
 			e.countUnsent(ctx)
 			ended <- nil

@@ -97,7 +97,7 @@ func (e *Engine) consume(work *jobs.Runner) error {
 		collecting()
 	}
 	work.Go("the start", func(ctx context.Context) error {
-		if !e.subscribed(ctx, ctx.Done()) {
+		if !e.receiver.awaitQueues(ctx.Done()) || ctx.Err() != nil {
 			return nil
 		}
 		e.options.Subscribed(ctx)
