@@ -97,7 +97,8 @@ func (e *Engine) consume(work *jobs.Runner) error {
 		collecting()
 	}
 	work.Go("the start", func(ctx context.Context) error {
-		if !e.receiver.awaitQueues(ctx.Done()) || ctx.Err() != nil {
+		goesOn := e.receiver.awaitQueues(ctx.Done()) && ctx.Err() == nil
+		if !goesOn {
 			return nil
 		}
 		e.options.Subscribed(ctx)
