@@ -32,8 +32,8 @@ func (l *Letters) Reopen(ctx context.Context, f Filter, n Note) (changed int64, 
 //	Headers   map[string]string // Headers to set. A number or a bool keeps its type; others become strings.
 //	Remove    []string          // Remove these headers.
 //	Queue     string            // Queue that a redrive sends them to, in the same virtual host. The letters then belong to the consumer
-//	                            // of that queue. "/host/queue" names that of a registered consumer in another virtual host of RabbitMQ.
-//	ChangedAt time.Time         // ChangedAt is that of the letter which the operator has seen. If it has changed since, Edit returns
+//	                            // of that queue. "/host/queue" names a registered consumer's queue in another virtual host of RabbitMQ.
+//	ChangedAt time.Time         // ChangedAt is the letter's ChangedAt as the operator saw it. If the letter has changed since, Edit returns
 //	                            // ErrChanged. Defaults to any time.
 //
 // Its method String returns what changes, for the history.

@@ -10,7 +10,7 @@ import "github.com/sekali-mq/sekali/dlq/internal/query"
 //	IDs         []int64           // IDs of letters.
 //	States      []State           // States that they may be in. Defaults to all states, or to those that the operation is for.
 //	Queue       string            // Queue they died in.
-//	VirtualHost string            // VirtualHost of the queue. Redrive uses that of its publisher.
+//	VirtualHost string            // VirtualHost of the queue. Redrive uses its publisher's virtual host.
 //	Consumer    string            // Consumer they belong to.
 //	Kind        string            // Kind, see Kinds.
 //	Reason      Reason            // Reason in one word.

@@ -32,7 +32,7 @@ func States() []State { return dead.States() }
 // Reason says in one word why a message became a dead letter.
 type Reason = dead.Reason
 
-// The reasons. Those of RabbitMQ itself come from x-death.
+// The reasons. RabbitMQ's own reasons come from x-death.
 const (
 	// Failed: a consumer with Sekali gave it up.
 	Failed Reason = dead.Failed
@@ -63,7 +63,7 @@ const (
 //	Key                string        // Key in stored form, see inbox.StoredKey.
 //	NoKey              string        // NoKey says why there is no key.
 //	Fingerprint        []byte        // Fingerprint of the content.
-//	FingerprintGuessed bool          // the letter had no fingerprint, so that of its body is used.
+//	FingerprintGuessed bool          // the letter had no fingerprint, so the fingerprint of its body is used.
 //	Reason             Reason        // Reason in one word.
 //	Error              string        // Error of the handler, in its last attempt. The error of a panic ends with the function, file and
 //	                                 // line.

@@ -29,7 +29,7 @@ func States() []State { return []State{Waiting, Sending, Sent, Resolved, Parked,
 // Reason says in one word why a message became a dead letter.
 type Reason string
 
-// The reasons. Those of RabbitMQ itself come from x-death.
+// The reasons. RabbitMQ's own reasons come from x-death.
 const (
 	Failed        Reason = "failed"
 	Poisoned      Reason = "poisoned"
@@ -52,7 +52,7 @@ type Letter struct {
 	Key         string `json:"key,omitempty"`         // Key in stored form, see inbox.StoredKey.
 	NoKey       string `json:"no_key,omitempty"`      // NoKey says why there is no key.
 	Fingerprint []byte `json:"fingerprint,omitempty"` // Fingerprint of the content.
-	// FingerprintGuessed: the letter had no fingerprint, so that of its body is used.
+	// FingerprintGuessed: the letter had no fingerprint, so the fingerprint of its body is used.
 	FingerprintGuessed bool   `json:"fingerprint_guessed,omitempty"`
 	Reason             Reason `json:"reason"` // Reason in one word.
 	// Error of the handler, in its last attempt. The error of a panic ends with the function, file and line.

@@ -40,9 +40,9 @@ type Edit struct {
 	// Remove these headers.
 	Remove []string
 	// Queue that a redrive sends them to, in the same virtual host. The letters then belong to the
-	// consumer of that queue. "/host/queue" names that of a registered consumer in another virtual host of RabbitMQ.
+	// consumer of that queue. "/host/queue" names a registered consumer's queue in another virtual host of RabbitMQ.
 	Queue string
-	// ChangedAt is that of the letter which the operator has seen. If it has changed since, Edit returns
+	// ChangedAt is the letter's ChangedAt as the operator saw it. If the letter has changed since, Edit returns
 	// ErrChanged. Defaults to any time.
 	ChangedAt time.Time
 }

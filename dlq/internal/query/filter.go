@@ -27,7 +27,7 @@ type Filter struct {
 	States []dead.State
 	// Queue they died in.
 	Queue string
-	// VirtualHost of the queue. Redrive uses that of its publisher.
+	// VirtualHost of the queue. Redrive uses its publisher's virtual host.
 	VirtualHost string
 	// Consumer they belong to.
 	Consumer string
