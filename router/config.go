@@ -31,7 +31,8 @@ type Config struct {
 	// rabbit.ReadAhead if Concurrency is not set or service.Config.Concurrency is 1.
 	Prefetch int
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
-	// other. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
+	// other, except in batches, so they do not contend for a row. Retries, redrives and other instances still reorder
+	// them. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
 	OrderBy func(msg *message.Message) string
 	// StartTimeout limits what Run does for each handler before the first message: connecting, declaring,
 	// registering, but not the wait for prefetched messages on a slow network. Defaults to 30 s.

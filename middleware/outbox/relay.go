@@ -77,8 +77,8 @@ const (
 //
 // # Full queues
 //
-// If a queue with reject-publish is full, the relay retries the oldest message of its topic. A message above the
-// queue's max-length-bytes blocks that topic until the limit is raised.
+// If a queue with reject-publish is full, the relay retries the oldest message of its topic, and the topic's other queues
+// get a duplicate with each retry. A message above the queue's max-length-bytes blocks that topic until the limit is raised.
 func (o *Outbox) Relay(ctx context.Context, target broker.Publisher) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")

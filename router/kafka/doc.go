@@ -16,6 +16,9 @@
 // After a crash, records without a claim from about the last second run again. A rebalance waits 15 seconds for running
 // handlers, and a record whose handler takes longer also runs again.
 //
+// The partitions of a killed instance wait for the group's session timeout. If that instance is only slow, it and the new
+// owner can both run a record. Only one commits it, and the later records of its key wait.
+//
 // # Buffering and hot keys
 //
 // An instance buffers up to 2,048 unfinished records of a topic, or Prefetch records if that is more, and about 32 MiB. Up

@@ -37,7 +37,7 @@
 //
 // # Databases and brokers
 //
-// [Open] takes the result of a store's Database function, around the pool that your program has already:
+// [Open] takes the result of a store's Connect function, or of Database around a pool that your program has already:
 //
 //   - [github.com/sekali-mq/sekali/middleware/inbox/pginbox]: PostgreSQL with database/sql
 //   - [github.com/sekali-mq/sekali/middleware/inbox/pgxinbox]: PostgreSQL with pgx
