@@ -27,14 +27,25 @@ const metricsPage = `# Metrics and alerts reference
 
 ## Health metrics
 
-These gauges show what all instances of a service share. A value that could not be read has no series, rather than 0. The comment of
-[sekaliprom.Health](../../middleware/sekaliprom/health.go) explains the labels.
+These gauges show what all instances of a service share. A value that could not be read has no series, rather than 0. The label
+"outcome" is processed, duplicate or failed, and "state" is collected or uncollected. The comment of
+[sekaliprom.Health](../../middleware/sekaliprom/health.go) has the finer rules.
 
 %s
 ## Process metrics
 
-Each instance records these metrics itself. Names that end with ` + "`_total`" + ` are counters. The comment of
-[inbox.Event.Cause](../../middleware/inbox/hooks.go) explains each value of the label ` + "`cause`" + `.
+Each instance records these metrics itself. Names that end with ` + "`_total`" + ` are counters. The label "outcome" is processed,
+duplicate, conflict, later, failed or unclaimed, and "cause" says why:
+
+| cause | meaning |
+| --- | --- |
+| handler, rejected | The handler has failed, or its error is permanent. |
+| not_yet | The handler has said that the message is early. |
+| redelivered, copy | The broker has delivered a duplicate, or a producer or an operator has sent one. |
+| no_key, conflict, split, uncertain_call | The message needs an operator. |
+| busy, undone, lost_commit | Another copy was running, the database rolled back, or the reply to COMMIT was lost. |
+| database, configuration, operator, shutdown | An outage, a configuration error, a pause or a stop kept the message from running. |
+| would_be_duplicate, would_be_conflict | The message has run only because of observe mode. |
 
 %s
 ## Alerts
