@@ -25,9 +25,9 @@
 //
 //	go run -C tools/stress/pipeline . -messages 1000 -kill 20 -pgbouncer -body 9000 -driver pgx
 //
-// To see its metrics as the dashboard shows them, and one order as a trace over all services:
+// To see its metrics as the dashboard shows them, as in docs/dashboards/pipeline.svg, and one order as a trace over all services:
 //
-//	go run -C tools/stress/pipeline . -observe /tmp/dashboard.svg
+//	go run -C tools/stress/pipeline . -observe /tmp/dashboard.svg -messages 3000 -kill 12 -courier nothing
 //
 // It ends with 1 if an order was lost, took effect twice, or arrived with another body.
 package main
