@@ -93,6 +93,13 @@ type Join struct {
 
 	mustUnlock atomic.Bool // see Unlock
 	protection protection  // against lost updates
+
+	// memory is where the lists of a run begin, so that a run with few statements allocates none of them.
+	memory struct {
+		accesses        [4]*Access
+		reads, searches [4]*unlockedRead
+		written         [2]writtenTable
+	}
 }
 
 // Init prepares j for the session that ctx began. wait limits how long a goroutine waits for another.
@@ -101,6 +108,11 @@ func (j *Join) Init(ctx context.Context, conn Conn, mu *sync.Mutex, rules *Rules
 	if j.tx = txn.From(ctx); j.tx == nil { // a test of the store alone
 		j.tx = new(txn.Tx)
 	}
+
+	j.accesses = j.memory.accesses[:0]
+	j.protection.reads = j.memory.reads[:0]
+	j.protection.searches = j.memory.searches[:0]
+	j.protection.written = j.memory.written[:0]
 }
 
 // Tx returns the transaction of the run.

@@ -22,6 +22,7 @@ const (
 type statement struct {
 	parts  []part
 	tokens tokens // of the last part
+	args   []any  // of the last text
 
 	refused error // see Verdict
 	undoes  bool  // likewise
@@ -39,6 +40,7 @@ type statement struct {
 	readsLastID     bool
 	setsTransaction bool
 	altersSession   bool
+	callsSetConfig  bool
 	callsUnknown    bool // one of calls is not sessionNeutral
 }
 
@@ -46,7 +48,7 @@ type statement struct {
 type part struct {
 	tokens
 
-	args  []any
+	args  []any  // nil unless it calls set_config
 	inner []part // see Words.body
 }
 
@@ -80,10 +82,7 @@ func (w *Words) readTexts(queries []string) statement {
 func (w *Words) read(batch ...Statement) (s statement) {
 	if len(batch) == 1 && len(batch[0].SQL) <= LongestKept {
 		s = w.parsed(batch[0].SQL).statement
-		s.parts = slices.Clone(s.parts)
-		for i := range s.parts {
-			s.parts[i].args = batch[0].Args
-		}
+		s.bind(batch[0].Args)
 	} else {
 		s = w.parse(batch...)
 	}
@@ -95,10 +94,26 @@ func (w *Words) read(batch ...Statement) (s statement) {
 	return s
 }
 
+// bind gives arguments to a statement from the cache, whose parts are shared.
+func (s *statement) bind(args []any) {
+	s.args = args
+	if !s.callsSetConfig {
+		return
+	}
+
+	s.parts = slices.Clone(s.parts)
+	for i := range s.parts {
+		if s.parts[i].has("set_config") {
+			s.parts[i].args = args
+		}
+	}
+}
+
 // parse is the part of read that depends only on the dialect.
 func (w *Words) parse(batch ...Statement) (s statement) {
 	s.onlyInserts = true
 	for _, one := range batch {
+		s.args = one.Args
 		if strings.Contains(one.SQL, `\'`) { // where the literal ends depends on a setting of the session
 			s.effect, s.opaque = max(s.effect, changesState), true
 		}
@@ -109,7 +124,11 @@ func (w *Words) parse(batch ...Statement) (s statement) {
 				end = len(rest)
 			}
 			if end > 0 {
-				p := part{tokens: rest[:end], args: one.Args}
+				p := part{tokens: rest[:end]}
+				if p.has("set_config") {
+					p.args = one.Args
+					s.callsSetConfig = true
+				}
 				if w.Dialect == sqldb.Postgres {
 					p.inner = w.body(p)
 				}
@@ -122,7 +141,9 @@ func (w *Words) parse(batch ...Statement) (s statement) {
 }
 
 func (s *statement) add(d *sqldb.Dialect, p part) {
-	s.parts, s.tokens = append(s.parts, p), p.tokens
+	s.parts = append(s.parts, p)
+	s.tokens = p.tokens
+
 	first := 0
 	for p.is(first, "(") {
 		first++

@@ -135,7 +135,7 @@ func (j *Join) Protect(ctx context.Context, batch []Statement) error {
 		s := &batch[i]
 		text := j.rules.Words.parsed(s.SQL)
 		for n, a := range text.accesses {
-			e := &execution{sent: s, text: text, access: a, tokens: text.tokens[n]}
+			e := &execution{statement: *s, text: text, access: a, tokens: text.tokens[n]}
 			if err := j.takePrecautions(a); err != nil {
 				return err
 			}
@@ -145,7 +145,7 @@ func (j *Join) Protect(ctx context.Context, batch []Statement) error {
 			if err := j.beforeWrites(ctx, e, batchStep); err != nil {
 				return err
 			}
-			e.sent = nil
+			s.Result = e.statement.Result
 		}
 	}
 	return j.failed
@@ -156,7 +156,7 @@ func (j *Join) beforeReads(ctx context.Context, e *execution) error {
 	p := &j.protection
 	p.underLock = p.underLock || e.access.Locks
 
-	reads := j.readsOf(e)
+	reads := j.appendReads(make([]*unlockedRead, 0, 4), e)
 	for _, r := range reads {
 		if err := j.beforeRead(ctx, r); err != nil {
 			return err
@@ -179,12 +179,12 @@ func (j *Join) beforeReads(ctx context.Context, e *execution) error {
 	return nil
 }
 
-// readsOf returns a read for each table of a statement. An UPDATE or DELETE counts as a read, too. If it finds no row it
-// locks none, so "update, or else insert" relies on a read without a lock.
-func (j *Join) readsOf(e *execution) (reads []*unlockedRead) {
+// appendReads appends a read for each table of a statement. An UPDATE or DELETE counts as a read, too. If it finds no row
+// it locks none, so "update, or else insert" relies on a read without a lock.
+func (j *Join) appendReads(reads []*unlockedRead, e *execution) []*unlockedRead {
 	p := &j.protection
 	if e.tokens.is(0, "copy") || e.tokens.is(0, "lock") { // FROM STDIN names no table, and LOCK returns no rows
-		return nil
+		return reads
 	}
 
 	add := func(table string, isWrite bool) {
@@ -192,10 +192,16 @@ func (j *Join) readsOf(e *execution) (reads []*unlockedRead) {
 			return
 		}
 		e.record()
-		reads = append(reads, &unlockedRead{
+
+		r := &e.firstRead
+		if r.execution != nil {
+			r = new(unlockedRead)
+		}
+		*r = unlockedRead{
 			execution: e, table: table, isWrite: isWrite, underLock: p.underLock,
 			earlierTables: len(p.written), ownWriteStep: p.writtenTo(table).lastStep,
-		})
+		}
+		reads = append(reads, r)
 	}
 	for _, table := range e.access.Reads {
 		add(table, false)

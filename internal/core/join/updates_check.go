@@ -221,11 +221,12 @@ func (j *Join) renewLockFirst(r *unlockedRead) {
 
 // CheckReads comes after the handler. It returns an error that overrules the handler's result, or nil. succeeded says
 // whether that result asks for a commit. j may be nil.
-func (j *Join) CheckReads(ctx context.Context, succeeded bool) (overruling error) {
+func (j *Join) CheckReads(ctx context.Context, succeeded bool) error {
 	if j == nil || !j.protection.needsFinalCheck.Load() {
 		return nil
 	}
 
+	var overruling error
 	_ = j.conn.Locked(func() error { // if the session cannot be locked, its commit fails, too
 		j.Expire()
 		if j.failed == nil {

@@ -53,7 +53,7 @@ func (j *Join) leaveToKey(r *unlockedRead, w *execution, c Change) bool {
 	}
 
 	key := j.keyOf(r)
-	if key == nil || !r.foundNothing() || c.ignoresDuplicates || w.sent.ResultUnused || !w.hasValues(key) {
+	if key == nil || !r.foundNothing() || c.ignoresDuplicates || w.statement.ResultUnused || !w.hasValues(key) {
 		return false
 	}
 	w.record()
@@ -146,7 +146,7 @@ func textOfArgument(arg any) string {
 // hasValues reports whether each value of a key is among the arguments or the literals of a statement that is being sent.
 func (e *execution) hasValues(key []equality) bool {
 	for _, column := range key {
-		inArguments := slices.ContainsFunc(e.sent.Args, func(arg any) bool { return textOfArgument(arg) == column.literal })
+		inArguments := slices.ContainsFunc(e.statement.Args, func(arg any) bool { return textOfArgument(arg) == column.literal })
 		inText := slices.ContainsFunc(e.tokens, func(t token) bool { return !t.isKeywordOrName() && t.value() == column.literal })
 		if !inArguments && !inText {
 			return false
@@ -176,7 +176,7 @@ func (j *Join) readsOwnRow(s *statement) bool {
 		return false
 	}
 
-	e := &execution{statement: Statement{Args: s.parts[0].args}, access: a, tokens: s.tokens}
+	e := &execution{statement: Statement{Args: s.args}, access: a, tokens: s.tokens}
 	owner := j.ownerOfRow(&unlockedRead{execution: e, table: a.Reads[0]})
 	return owner != nil && owner.isWrite
 }

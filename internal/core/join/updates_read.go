@@ -11,9 +11,9 @@ import (
 
 // execution is one statement of the user with its arguments. The reads of its tables share it.
 type execution struct {
-	// sent is the sender's statement, while Protect looks at it. statement is a copy, which record makes.
-	sent      *Statement
+	// statement has the sender's own arguments until it is recorded. Those may be read only while Protect runs.
 	statement Statement
+	recorded  bool
 
 	text   *parsedText
 	access *Access
@@ -24,22 +24,27 @@ type execution struct {
 	// overwritten reports that the run has written one of its tables since. The result of a second execution can then
 	// differ without any other transaction.
 	overwritten bool
+
+	// Most statements have few arguments, and read one table. This is the memory for them.
+	fewArgs   [4]any
+	firstRead unlockedRead
 }
 
 // record asks the sender to record the result, and keeps the arguments for a second execution.
 func (e *execution) record() {
-	if e.statement.Result != nil {
+	if e.recorded {
 		return
 	}
-	if e.sent.Result == nil {
-		e.sent.Result = new(Result)
+	e.recorded = true
+	if e.statement.Result == nil {
+		e.statement.Result = new(Result)
 	}
 
-	e.statement = *e.sent
-	e.statement.Args = make([]any, len(e.sent.Args))
-	for i, arg := range e.sent.Args {
-		e.statement.Args[i] = copyOf(arg)
+	copies := slices.Grow(e.fewArgs[:0], len(e.statement.Args))
+	for _, arg := range e.statement.Args {
+		copies = append(copies, copyOf(arg))
 	}
+	e.statement.Args = copies
 }
 
 func (e *execution) result() digest { return e.statement.Result.get() }

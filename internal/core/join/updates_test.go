@@ -18,7 +18,7 @@ func sentOn(dialect *sqldb.Dialect, query string, args ...any) (*Join, *unlocked
 	j.rules.effects.set("visit", true)
 
 	text := j.rules.Words.parsed(query)
-	e := &execution{sent: &Statement{SQL: query, Args: args}, text: text, access: text.accesses[0], tokens: text.tokens[0]}
+	e := &execution{statement: Statement{SQL: query, Args: args}, text: text, access: text.accesses[0], tokens: text.tokens[0]}
 	e.record()
 	return j, &unlockedRead{execution: e, table: "stock"}
 }
