@@ -5,7 +5,9 @@ import (
 	"database/sql"
 	driversql "database/sql/driver"
 	"errors"
+	"fmt"
 	"reflect"
+	"strconv"
 	"strings"
 	"time"
 
@@ -63,41 +65,44 @@ func (c claimer) claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, claim 
 		return i, err
 	}
 	b := c.bind()
-	statement := c.statement(b, t, claim)
+	statement := postgres.ClaimInOneColumn(b, t, claim)
 	if i, err = c.insert(ctx, tx, claim, limit+statement, b.Args...); err == nil && claimWait != wait {
 		_, err = tx.ExecContext(ctx, postgres.Limit(postgres.Locks, wait))
 	}
 	return i, err
 }
 
-func (c claimer) statement(b *sqldb.Binder, t sqlstore.Table, claim driver.Claim) string {
-	return c.commit.Claim(b, t, claim) + ", current_setting('default_transaction_read_only')"
-}
-
-// insert sends a text whose only result is that of statement.
+// insert sends a text whose only result is the claim's.
 func (c claimer) insert(ctx context.Context, tx *sql.Tx, claim driver.Claim, text string, args ...any) (i sqlstore.Inserted, err error) {
-	var micros int64
-	var commit, readOnly string
-	err = tx.QueryRowContext(ctx, text, args...).Scan(&micros, &i.Transaction, &commit, &readOnly)
+	var result string
+	err = tx.QueryRowContext(ctx, text, args...).Scan(&result)
 	if errors.Is(err, sql.ErrNoRows) {
 		return i, nil
 	}
 	if err == nil {
-		i.At = time.UnixMicro(micros)
-		err = c.checkSession(ctx, tx, claim, commit, readOnly)
+		i, err = c.accept(ctx, tx, claim, result)
 	}
 	return i, postgres.ClaimError(err)
 }
 
-// checkSession acts on the settings that a new claim has returned.
-func (c claimer) checkSession(ctx context.Context, tx *sql.Tx, claim driver.Claim, commit, readOnly string) (err error) {
+// accept reads the result of a new claim, see postgres.ClaimInOneColumn, and acts on the session's settings in it.
+func (c claimer) accept(ctx context.Context, tx *sql.Tx, claim driver.Claim, result string) (sqlstore.Inserted, error) {
+	at, rest, _ := strings.Cut(result, " ")
+	transaction, rest, _ := strings.Cut(rest, " ")
+	commit, readOnly, complete := strings.Cut(rest, " ")
+	micros, err := strconv.ParseInt(at, 10, 64)
+	if err != nil || !complete {
+		return sqlstore.Inserted{}, fmt.Errorf("the claim returned %q in place of its time and transaction", result)
+	}
+
+	inserted := sqlstore.Inserted{At: time.UnixMicro(micros), Transaction: transaction}
 	if readOnly == "on" { // lib/pq overrides it
-		return &driver.Error{Op: "claim", Claim: claim, Class: driver.Down, Err: errReadOnly}
+		return inserted, &driver.Error{Op: "claim", Claim: claim, Class: driver.Down, Err: errReadOnly}
 	}
 	if missing := c.commit.Missing(commit); missing != "" {
 		_, err = tx.ExecContext(ctx, missing)
 	}
-	return err
+	return inserted, err
 }
 
 var errReadOnly = errors.New("the server is read-only (default_transaction_read_only): connect to the primary")

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	driversql "database/sql/driver"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -24,7 +23,7 @@ func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *s
 
 	b := postgres.Parameters()
 	b.String = func(b *sqldb.Binder, s string) string { return b.Value(s) + "::text" }
-	c.prepared = c.statement(b, t, driver.Claim{})
+	c.prepared = postgres.ClaimInOneColumn(b, t, driver.Claim{})
 	shortcuts := &sqlstore.Shortcuts{
 		Claim: c.claimWithBegin, Commit: commitByTag, Rollback: rollback,
 		Guard: guard, Stale: stale, Crowded: sqldb.IsPoolerError,
@@ -73,7 +72,7 @@ func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 		return i, err
 	}
 	b := c.bind()
-	statement := c.statement(b, t, claim)
+	statement := postgres.ClaimInOneColumn(b, t, claim)
 	args := make([]driversql.NamedValue, len(b.Args))
 	for n, value := range b.Args {
 		args[n] = driversql.NamedValue{Ordinal: n + 1, Value: value}
@@ -94,16 +93,22 @@ func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
 	ctx, _ := sc.Tx()
 	limits := c.idle.Limits(ctx, wait)
-	start := "BEGIN ISOLATION LEVEL " + level.String()
-	if !sc.Inherited() || !sc.CanKeep() { // other users of the pool, or of a pooler, may have changed the session
-		start = begin(level) + " READ WRITE"
-	}
 	claimWait := min(txn.ClaimWait(ctx, wait), sqlstore.ShortcutWait)
-	text := start + "; " + postgres.Limit(postgres.Locks, claimWait) + limits.Idle +
-		c.insertion(sc, t, claim) + "; " + limits.Locks
+
+	text := append(make([]byte, 0, 1024), "BEGIN ISOLATION LEVEL "...) // on the stack
+	text = append(text, level.String()...)
+	if !sc.Inherited() || !sc.CanKeep() { // other users of the pool, or of a pooler, may have changed the session
+		text = append(text[:0], begin(level)+" READ WRITE"...)
+	}
+	text = append(text, "; "...)
+	text = postgres.AppendLimit(text, postgres.Locks, claimWait)
+	text = c.appendInsertion(text, sc, t, claim)
+	text = append(text, "; "...)
+	text = append(text, limits.Locks...)
+	text = append(text, limits.Idle...) // it only counts once the whole text has run
 
 	err = sc.Begin(func() error {
-		i, err = c.insertOn(sc, claim, text, nil)
+		i, err = c.insertOn(sc, claim, string(text), nil)
 		return err
 	})
 	if err == nil {
@@ -115,36 +120,30 @@ func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim d
 // insertOn is claimer.insert on a shortcut.
 func (c claimer) insertOn(sc *sqlstore.Shortcut, claim driver.Claim, text string, args []driversql.NamedValue) (i sqlstore.Inserted, err error) {
 	ctx, tx := sc.Tx()
-	var commit, readOnly string
+	var result string
+	var isNew bool
 	err = sc.Row(text, args, func(row []driversql.Value) error {
-		micros, hasTime := row[0].(int64)
-		number, hasNumber := row[1].(int64)
-		if !hasTime || !hasNumber {
-			return fmt.Errorf("the claim returned %v in place of its time and transaction", row[:2])
-		}
-		i = sqlstore.Inserted{At: time.UnixMicro(micros), Transaction: strconv.FormatInt(number, 10)}
-		commit, _ = row[2].(string)
-		readOnly, _ = row[3].(string)
+		result, _ = row[0].(string) // accept refuses an empty one
+		isNew = true
 		return nil
 	})
-	if err == nil && !i.At.IsZero() {
-		err = c.checkSession(ctx, tx, claim, commit, readOnly)
+	if err == nil && isNew {
+		i, err = c.accept(ctx, tx, claim, result)
 	}
 	return i, postgres.ClaimError(err)
 }
 
-// insertion returns the statement of a claim. It prepares the statement first if the connection lacks it.
-func (c claimer) insertion(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim) string {
+// appendInsertion appends the statement of a claim. It prepares the statement first if the connection lacks it.
+func (c claimer) appendInsertion(text []byte, sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim) []byte {
 	name, isNew := sc.Name(c.prepared)
 	if name == "" {
-		return c.statement(postgres.Literals(), t, claim)
+		return append(text, postgres.ClaimInOneColumn(postgres.Literals(), t, claim)...)
 	}
 
-	execute := postgres.Execute(name, t, claim)
 	if isNew {
-		return "PREPARE " + name + " AS " + c.prepared + "; " + execute
+		text = append(text, "PREPARE "+name+" AS "+c.prepared+"; "...)
 	}
-	return execute
+	return postgres.AppendExecute(text, name, t, claim)
 }
 
 // commitText fails unless a healthy transaction is open. COMMIT alone would roll a failed one back, without an error.

@@ -35,7 +35,7 @@ func (i Idle) within(ctx context.Context) time.Duration {
 	return limit
 }
 
-// Limits are the statements that precede a claim.
+// Limits are the statements that are sent with a claim.
 type Limits struct {
 	// Locks limits the wait for a lock. Idle makes the server end the transaction if this instance freezes.
 	Locks, Idle string

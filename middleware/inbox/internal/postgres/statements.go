@@ -45,9 +45,8 @@ func Literals() *sqldb.Binder {
 	}
 }
 
-// Execute returns the EXECUTE of a prepared Claim. Its arguments are literals, without the casts.
-func Execute(name string, t sqlstore.Table, c driver.Claim) string {
-	text := make([]byte, 0, 512)
+// AppendExecute appends the EXECUTE of a prepared Claim. Its arguments are literals, without the casts.
+func AppendExecute(text []byte, name string, t sqlstore.Table, c driver.Claim) []byte {
 	text = append(text, "EXECUTE "...)
 	text = append(text, name...)
 	text = appendText(append(text, '('), c.Consumer)
@@ -55,7 +54,7 @@ func Execute(name string, t sqlstore.Table, c driver.Claim) string {
 	for _, value := range t.AppendOptional(make([][]byte, 0, sqlstore.MaxOptional), c) {
 		text = appendBytes(append(text, ','), value)
 	}
-	return string(append(text, ')'))
+	return append(text, ')')
 }
 
 func appendText(text []byte, s string) []byte {
@@ -97,7 +96,16 @@ const (
 
 // Limit sets one of them.
 func Limit(setting string, wait time.Duration) string {
-	return "SET LOCAL " + setting + " = " + strconv.FormatInt(max(1, wait.Milliseconds()), 10) + "; " // 0 would mean no limit
+	return string(AppendLimit(make([]byte, 0, 64), setting, wait))
+}
+
+// AppendLimit appends a Limit.
+func AppendLimit(text []byte, setting string, wait time.Duration) []byte {
+	text = append(text, "SET LOCAL "...)
+	text = append(text, setting...)
+	text = append(text, " = "...)
+	text = strconv.AppendInt(text, max(1, wait.Milliseconds()), 10) // 0 would mean no limit
+	return append(text, "; "...)
 }
 
 // Unclaimed makes the settings of a transaction without a claim.
@@ -107,7 +115,16 @@ func (c SyncCommit) Unclaimed() string { return "SELECT " + c.settings() }
 // microseconds, the number of the transaction, and the commit of the session. Settings of its own would
 // cost more than these.
 func (c SyncCommit) Claim(b *sqldb.Binder, t sqlstore.Table, claim driver.Claim) string {
-	return insert(b, t, claim) + " RETURNING " + Micros("processed_at") + ", txid_current(), current_setting('synchronous_commit')"
+	return insert(b, t, claim) + " RETURNING " + claimResult
+}
+
+var claimResult = Micros("processed_at") + ", txid_current(), current_setting('synchronous_commit')"
+
+// ClaimInOneColumn is SyncCommit.Claim for the drivers of database/sql, which allocate for each column and for each name
+// of more than one letter. Spaces separate the values, and default_transaction_read_only follows them.
+func ClaimInOneColumn(b *sqldb.Binder, t sqlstore.Table, claim driver.Claim) string {
+	return insert(b, t, claim) + " RETURNING concat_ws(' ', " + claimResult +
+		", current_setting('default_transaction_read_only')) AS c"
 }
 
 // Missing returns a statement that makes the commit of a claim safe, or "" if that of the session is.
