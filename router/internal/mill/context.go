@@ -55,7 +55,7 @@ func (c *Consumer) handlerContext(ctx context.Context, from *arrival, msg *messa
 // contextOfReturned returns the context in which a returned message is published. If the handler has derived the
 // message's own context from this attempt, its values replace the claim's, as a child span replaces its parent.
 func (a *attempt) contextOfReturned(claim, own context.Context) context.Context {
-	values := withoutClaim{context.WithoutCancel(own)}
+	values := withoutClaim{valuesOf(own)}
 	if own.Value(attemptKey{}) == a {
 		return layered{Context: claim, before: values, after: a.handler.names}
 	}
@@ -74,6 +74,13 @@ func (w withoutClaim) Value(key any) any {
 	default:
 		return w.values.Value(key)
 	}
+}
+
+// valuesOf is context.WithoutCancel for a context whose Value we call. On its own, that context allocates for each
+// lookup. Inside another context of its package, it does not.
+func valuesOf(ctx context.Context) context.Context {
+	type unusedKey struct{}
+	return context.WithValue(context.WithoutCancel(ctx), unusedKey{}, nil)
 }
 
 type valuer interface{ Value(key any) any }

@@ -99,7 +99,7 @@ func (c *Consumer) Outside(msg *message.Message, try func(msg *message.Message, 
 	unchanged := msg.CopyWithContext()
 
 	// A stop must not end the wait of Retry, or PoisonQueue would get the message.
-	values := c.handlerContext(context.WithoutCancel(engine), from, msg)
+	values := c.handlerContext(valuesOf(engine), from, msg)
 	msg.SetContext(context.WithValue(values, passKey{}, p))
 
 	returned, outer := p.runChain(msg)
@@ -198,7 +198,7 @@ func (p *pass) forTry(msg *message.Message, inner *innerChain) *message.Message 
 		passed.Metadata.Set(wire.PoisonReason, p.earlierReason)
 	}
 
-	ctx := layered{Context: p.engine, before: context.WithoutCancel(msg.Context()), after: context.Background()}
+	ctx := layered{Context: p.engine, before: valuesOf(msg.Context()), after: context.Background()}
 	passed.SetContext(context.WithValue(ctx, innerChainKey{}, inner))
 
 	return passed

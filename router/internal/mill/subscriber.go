@@ -141,7 +141,7 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 
 func (b *Broker) item(consumer string, h *Handler, msg, received *message.Message) pump.Item {
 	d := broker.Delivery{Broker: Name, Queue: consumer, Route: h.Topic, Lane: msg.Metadata[wire.HeaderLane]}
-	from := &arrival{handler: h, values: context.WithoutCancel(received.Context())}
+	from := &arrival{handler: h, values: valuesOf(received.Context())}
 
 	return pump.Item{Message: msg, Delivery: d, AddValues: from.addTo}
 }
