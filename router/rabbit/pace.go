@@ -108,8 +108,9 @@ func (s *subscription) adapt(ses *session, it *item, d *amqp.Delivery) error {
 		return nil
 	}
 	largest := unsettledBytes / s.pace.widest
+	size := len(d.Body)
 	return s.replace(ses, func(later *amqp.Delivery) bool {
-		return max(len(d.Body), len(later.Body)) <= largest || later.Redelivered
+		return max(size, len(later.Body)) <= largest || later.Redelivered
 	})
 }
 

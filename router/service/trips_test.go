@@ -34,10 +34,10 @@ import (
 func TestTimedCountsOfAMessage(t *testing.T) {
 	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
 	for driver, want := range map[string]wanted{
-		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 160},
-		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 1, allocations: 210},
-		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 1, allocations: 225},
-		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 185},
+		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 145},
+		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 1, allocations: 168},
+		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 1, allocations: 196},
+		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 160},
 	} {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver)

@@ -21,7 +21,7 @@ func (p profiles) start(t *tool) (stop func()) {
 		t.must(pprof.StartCPUProfile(create(p.CPU)))
 	}
 	if p.Memory != "" {
-		runtime.MemProfileRate = 1024
+		runtime.MemProfileRate = 1 // so that the counts are exact
 	}
 
 	return func() {

@@ -2,7 +2,6 @@ package identity
 
 import (
 	"crypto/sha256"
-	"slices"
 	"unicode/utf8"
 )
 
@@ -12,6 +11,7 @@ type Scan struct {
 	valid bool // the body is standard JSON in UTF-8; otherwise the other fields are zero
 	sum   [sha256.Size]byte
 	top   []rawMember
+	few   [8]rawMember // the memory of top, for a body with few members
 }
 
 // rawMember has the offsets of a member in the body: of its quoted name, and of the end of its value.
@@ -44,7 +44,9 @@ func ScanJSON(m Message) *Scan {
 		return nil
 	}
 
-	*s = Scan{valid: true, sum: c.sum(), top: slices.Clone(c.top)}
+	s.valid = true
+	s.sum = c.sum()
+	s.top = append(s.few[:0], c.top...)
 	return s
 }
 

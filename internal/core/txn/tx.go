@@ -63,12 +63,13 @@ type Tx struct {
 	savepoints atomic.Int64
 	innermost  atomic.Pointer[savepoint]
 
-	mu        sync.Mutex
-	committed []func()
-	suspects  []Prober
-	messages  []context.Context
-	bound     []any
-	ended     bool
+	mu         sync.Mutex
+	committed  []func()
+	suspects   []Prober
+	messages   []context.Context
+	oneMessage [1]context.Context // the memory of messages, for one message
+	bound      []any
+	ended      bool
 }
 
 // ClaimWait returns how long the transaction of ctx waits for its claim, if it waits so long for other locks.
@@ -188,6 +189,10 @@ func Handling(message context.Context) {
 	if tx := From(message); tx != nil {
 		tx.mu.Lock()
 		defer tx.mu.Unlock()
+
+		if tx.messages == nil {
+			tx.messages = tx.oneMessage[:0]
+		}
 		tx.messages = append(tx.messages, message)
 	}
 }

@@ -15,9 +15,10 @@ import (
 
 // run runs the handler once and decides what comes next. probe says that the run tests a paused consumer.
 func (d *Delivery) run(probe bool) (next decision) {
+	d.probes = probe
 	if d.semaphore != nil {
 		defer d.acquire()()
-		if !probe && d.breaker.paused() != nil {
+		if !d.probes && d.breaker.paused() != nil {
 			return decision{action: pause}
 		}
 	}
@@ -29,7 +30,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 		defer func() { d.unmarkRun(next); d.runs.leave() }()
 	}
 	defer func() {
-		if probe {
+		if d.probes {
 			d.breaker.endProbe(next.closesBreaker())
 		}
 	}()
@@ -43,7 +44,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}()
 
 	// A probe that only waits for the database or an operator would stop the other queues again and again.
-	if entered && d.suspects(d.in, d.facts) && (!probe || !d.breaker.awaitsClaim()) {
+	if entered && d.suspects(d.in, d.facts) && (!d.probes || !d.breaker.awaitsClaim()) {
 		d.markRun()
 	}
 	if !entered || d.suspect != nil && d.ctx.Err() != nil {
@@ -57,30 +58,32 @@ func (d *Delivery) run(probe bool) (next decision) {
 
 	ctx := d.runContext()
 	d.shortagesBefore = d.breaker.shortages.failures.Load()
-	handle := func(ctx context.Context) error {
-		scope := txn.ScopeOf(ctx)
-		d.enter(scope)
-		if probe && d.breaker.probeClaimed() {
-			probe = false
-		}
-		if s := d.suspect; s != nil {
-			s.handled = true
-			if s.how == refuseRun {
-				return errCrashes
-			}
-		}
-		d.failure.mayRun = true
-		return d.handle(ctx)
-	}
 	if wrapped, ok := d.withOutside(); ok {
-		return d.runThrough(ctx, wrapped, handle, func(err error) { d.countCall(err, probe) })
+		return d.runThrough(ctx, wrapped, d.runHandler, func(err error) { d.countCall(err, d.probes) })
 	}
 	if d.position != nil {
-		return d.decideInTurn(d.tryInTurn(ctx, handle))
+		return d.decideInTurn(d.tryInTurn(ctx, d.runHandler))
 	}
-	out, err := d.once(ctx, &d.claim, d.message, handle)
-	d.countCall(err, probe)
+	out, err := d.once(ctx, &d.claim, d.message, d.runHandler)
+	d.countCall(err, d.probes)
 	return d.decideAfterRun(out, err)
+}
+
+// runHandler calls the handler inside its claim.
+func (d *Delivery) runHandler(ctx context.Context) error {
+	d.enter(txn.ScopeOf(ctx))
+	if d.probes && d.breaker.probeClaimed() {
+		d.probes = false
+	}
+	if s := d.suspect; s != nil {
+		s.handled = true
+		if s.how == refuseRun {
+			return errCrashes
+		}
+	}
+
+	d.failure.mayRun = true
+	return d.handle(ctx)
 }
 
 // enter notes what a dead letter needs to know of a run. A handler that panics returns no error that could say it.

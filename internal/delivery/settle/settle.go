@@ -39,6 +39,7 @@ type Delivery struct {
 	tally *history.Tally
 
 	breaker         *breaker
+	probes          bool      // the present run tests a paused consumer, and has not ended the pause yet
 	pauseDeadline   time.Time // ends the wait for the breaker; zero if it never waited
 	successesBefore int       // the breaker's successCount when this message paused the consumer, or 0
 

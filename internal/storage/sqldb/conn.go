@@ -27,6 +27,7 @@ type Conn struct {
 	db      *sql.DB
 	socket  net.Conn // nil on SQLite, and with a driver that we cannot look into
 	unwatch func() bool
+	timer   atomic.Pointer[time.Timer] // a stopped one that calls Sever, for the next call of Within
 	severed atomic.Bool
 	reuse   ReuseRules
 
@@ -123,8 +124,15 @@ func (c *Conn) Within(limit time.Duration, ask func() error) error {
 		return ask()
 	}
 
-	timer := time.AfterFunc(limit, c.Sever)
+	timer := c.timer.Swap(nil)
+	if timer == nil {
+		timer = time.AfterFunc(limit, c.Sever)
+	} else {
+		timer.Reset(limit)
+	}
+
 	if err := ask(); timer.Stop() {
+		c.timer.Store(timer)
 		return err
 	}
 	c.Sever() // the timer's call may not have run yet

@@ -3,7 +3,6 @@ package pgxinbox
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -51,7 +50,7 @@ func (m member) run(ctx context.Context, batch []join.Statement, send func(*pgx.
 		if m.tx == nil {
 			defer s.join.Leave(by)
 		}
-		given := slices.Clone(batch)
+		given := append(make([]join.Statement, 0, 1), batch...) // on the stack for one statement
 		if err := s.resolveNames(batch); err != nil {
 			return err
 		}

@@ -38,19 +38,23 @@ func (w *LossWatch) allExist(sample []txn.Commit) string {
 // all claims of a consumer that its statistics do not know yet.
 func (w *LossWatch) countClaims(consumer string, keys []string) string {
 	from := " FROM " + w.table.Quoted + " WHERE consumer_name = " + w.literal(consumer)
-	list := make([]string, len(keys))
 	if w.db.MySQL() {
+		list := make([]string, len(keys))
 		for i, key := range keys {
 			list[i] = w.literal(key)
 		}
 		return "SELECT count(*)" + from + " AND message_key IN (" + strings.Join(list, ", ") + ")"
 	}
 
+	var list []byte
 	for i, key := range keys {
-		list[i] = hex.EncodeToString([]byte(key))
+		if i > 0 {
+			list = append(list, ',')
+		}
+		list = hex.AppendEncode(list, []byte(key))
 	}
 
-	return "SELECT count(*) FROM unnest(string_to_array('" + strings.Join(list, ",") + "', ',')) AS sampled (digits) " +
+	return "SELECT count(*) FROM unnest(string_to_array('" + string(list) + "', ',')) AS sampled (digits) " +
 		"WHERE (SELECT TRUE" + from + " AND message_key = " + sqldb.PostgresUTF8("decode(sampled.digits, 'hex')") + ")"
 }
 

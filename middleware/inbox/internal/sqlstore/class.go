@@ -36,12 +36,12 @@ func Lost(err error) bool {
 // Common returns the class of errors that do not depend on the database; ok is false for
 // all others.
 func Common(err error) (c driver.Class, ok bool) {
-	var config *driver.Error
+	classified, isClassified := errors.AsType[*driver.Error](err)
 	switch {
 	case err == nil:
 		return driver.Plain, true
-	case errors.As(err, &config):
-		return config.Class, true
+	case isClassified:
+		return classified.Class, true
 	case errors.Is(err, driver.ErrUnknownCommit):
 		return driver.Unknown, true
 	case errors.Is(err, driver.ErrBusy):

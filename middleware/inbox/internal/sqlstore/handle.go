@@ -237,9 +237,7 @@ func (h *handle) exec(ctx context.Context, stmt *sql.Stmt, query string, args []
 	defer h.calls.RUnlock()
 	ctx, cancel := h.limit(ctx)
 	defer cancel()
-	if h.session.store.d.WatchesTx {
-		ctx = Unwatched(ctx, h.session.ctx)
-	}
+	ctx = h.session.unwatched(ctx)
 	if stmt == nil {
 		res, err = h.session.tx.ExecContext(ctx, query, args...)
 	} else {

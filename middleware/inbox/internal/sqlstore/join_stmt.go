@@ -124,7 +124,7 @@ func (contextStmt) Query([]driversql.Value) (driversql.Rows, error) {
 // ExecContext implements driversql.StmtExecContext.
 func (s *joinStmt) ExecContext(ctx context.Context, args []driversql.NamedValue) (driversql.Result, error) {
 	r := s.request(args)
-	err := s.conn.send(ctx, r)
+	err := s.conn.send(ctx, &r)
 	return r.result, err
 }
 
@@ -132,7 +132,7 @@ func (s *joinStmt) ExecContext(ctx context.Context, args []driversql.NamedValue)
 func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue) (driversql.Rows, error) {
 	r := s.request(args)
 	r.rows = new(joinRows)
-	if err := s.conn.send(ctx, r); err != nil {
+	if err := s.conn.send(ctx, &r); err != nil {
 		_ = r.rows.Close()
 		return nil, err
 	}
@@ -140,8 +140,8 @@ func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue
 	return r.rows, nil
 }
 
-func (s *joinStmt) request(args []driversql.NamedValue) *request {
-	r := &request{query: s.query, args: plainArgs(args)}
+func (s *joinStmt) request(args []driversql.NamedValue) request {
+	r := request{query: s.query, args: plainArgs(args)}
 	if s.plain == s.conn.plain && s.inner == s.conn.inner && s.checked == s.conn.checked {
 		r.prepared = s.prepared
 	}

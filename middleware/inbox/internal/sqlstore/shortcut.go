@@ -34,7 +34,8 @@ type Shortcut struct {
 	kill context.CancelFunc
 
 	// Package sql makes one call at a time. The session reads these after close.
-	watch  driversql.Rows // nil unless the driver is lib/pq, see Row
+	watch  driversql.Rows    // nil unless the driver is lib/pq, see Row
+	values []driversql.Value // the memory for the row of a claim
 	broken bool
 
 	inherited bool              // it was handed on at least once
@@ -125,11 +126,11 @@ func (s *session) repeat(reason error) error {
 
 // guards returns the checks of all statements that were prepared before this transaction.
 func (sc *Shortcut) guards() string {
-	var text strings.Builder
+	checks := make([]string, 0, MostKept) // on the stack
 	for _, s := range sc.reused {
-		text.WriteString(s.guard.Check)
+		checks = append(checks, s.guard.Check)
 	}
-	return text.String()
+	return strings.Join(checks, "")
 }
 
 // shortcutConn is the connector of a shortcut's pool, its connection, and the transaction on that.
@@ -175,8 +176,8 @@ func (c *shortcutConn) Commit() error {
 	sc.handsOn = sc.prepareHandOn()
 
 	ctx := s.ctx
-	if sc.watch != nil {
-		ctx = Unwatched(ctx, ctx)
+	if sc.watch != nil && ctx.Err() == nil { // the watch interrupts COMMIT, too
+		ctx = context.Background()
 	}
 	guards := sc.guards()
 	err := sc.shortcuts.Commit(ctx, sc, c.raw, guards, s.proved)

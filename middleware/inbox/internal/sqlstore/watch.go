@@ -41,7 +41,7 @@ func (sc *Shortcut) row(ctx context.Context, text string, args []driversql.Named
 		return err
 	}
 
-	err = readAll(rows, read)
+	err = sc.readAll(rows, read)
 	if startsWatch {
 		sc.watch = rows
 		return err
@@ -49,18 +49,20 @@ func (sc *Shortcut) row(ctx context.Context, text string, args []driversql.Named
 	return cmp.Or(err, rows.Close())
 }
 
-func readAll(rows driversql.Rows, read func(row []driversql.Value) error) error {
+func (sc *Shortcut) readAll(rows driversql.Rows, read func(row []driversql.Value) error) error {
 	var unreadable error
-	row := make([]driversql.Value, len(rows.Columns()))
+	if columns := len(rows.Columns()); columns != len(sc.values) {
+		sc.values = make([]driversql.Value, columns)
+	}
 	for {
-		err := rows.Next(row)
+		err := rows.Next(sc.values)
 		if err == io.EOF { //nolint:errorlint // as package sql compares it
 			return unreadable
 		}
 		if err != nil {
 			return err
 		}
-		unreadable = cmp.Or(unreadable, read(row))
+		unreadable = cmp.Or(unreadable, read(sc.values))
 	}
 }
 
@@ -77,11 +79,11 @@ func (sc *Shortcut) interrupt(ctx context.Context) (_ context.Context, done func
 	case sc.watch == nil || ctx.Done() == nil:
 		return ctx, nil
 	case ctx.Done() == sc.session.ctx.Done():
-		return context.WithoutCancel(ctx), nil
+		return context.Background(), nil
 	}
 
 	stop := context.AfterFunc(ctx, sc.kill)
-	return context.WithoutCancel(ctx), func() {
+	return context.Background(), func() {
 		if !stop() { // or the cancel request could hit a later statement
 			sc.borrowed.Sever()
 		}
