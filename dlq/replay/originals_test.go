@@ -14,8 +14,10 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/delivery/letter"
+	"github.com/sekali-mq/sekali/internal/delivery/tables/outboxrow"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -63,12 +65,29 @@ func (r *rig) moveToRetryQueue(topic string, n int) {
 	r.stock.await("SELECT count(*) FROM sekali_queued", n)
 	table, err := queued.Open(ctx, r.stock.db)
 	testkit.Must(r.t, err)
-	_, err = queued.NewQueue(table, b.Name(), queue).Evict(ctx, func(row queued.Row) error {
-		ctx, metadata := letter.Held{Metadata: row.Message.Metadata, Delivery: row.AMQP}.Release(ctx, queue)
-		msg := message.NewMessageWithContext(ctx, row.Message.UUID, row.Message.Payload)
+
+	// The rows become due in a queue that the running service does not read.
+	holder := queued.Holder{Queue: queued.NewQueue(table, b.Name(), "unread"), Name: "test"}
+	testkit.Must(r.t, table.Write(ctx, func(q *sqldb.Tx) error {
+		q.Exec("UPDATE sekali_queued SET topic = 'unread'")
+		holder.MakeDue(q, outboxrow.HasFailed)
+		return nil
+	}))
+
+	var pages []queued.Page
+	for range n {
+		pages, err = holder.Exchange(ctx, pages, queued.Demand{Pages: 1})
+		if err != nil || len(pages) != 1 {
+			r.t.Fatalf("took %d stored retries, want 1: %v", len(pages), err)
+		}
+
+		row := pages[0].Row
+		released, metadata := letter.Held{Metadata: row.Message.Metadata, Delivery: row.AMQP}.Release(ctx, queue)
+		msg := message.NewMessageWithContext(released, row.Message.UUID, row.Message.Payload)
 		msg.Metadata = metadata
-		return b.ToQueues().PublishEach(ctx, wire.RetryQueue(queue, time.Hour), msg)[0]
-	})
+		testkit.Must(r.t, b.ToQueues().PublishEach(released, wire.RetryQueue(queue, time.Hour), msg)[0])
+	}
+	_, err = holder.Exchange(ctx, pages, queued.Demand{})
 	testkit.Must(r.t, err)
 }
 

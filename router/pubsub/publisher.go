@@ -28,7 +28,7 @@ type publisher struct {
 // PublishEach publishes one message at a time: an error of Publish does not say which of several messages were sent.
 // It stops at an outage, so that later messages do not overtake the failed message.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
-	if p.RefusesAll() {
+	if p.private && p.broker.config.Queues == InDatabase {
 		err := broker.Refused.Errorf("publish to %q: the queue is in the database: use the result of sqlqueue.Open", name)
 		return slices.Repeat([]error{err}, len(msgs))
 	}
@@ -97,6 +97,3 @@ func (b *Broker) send(target message.Publisher, topic string, msg *message.Messa
 
 	return nil
 }
-
-// RefusesAll implements port.Refuser.
-func (p publisher) RefusesAll() bool { return p.private && p.broker.config.Queues == InDatabase }

@@ -22,7 +22,6 @@ var (
 	Erase              = subcommand("erase")
 	Explain            = subcommand("explain")
 	InboxAcceptKeyRule = subcommand("inbox accept-key-rule")
-	InboxAcceptQueue   = subcommand("inbox accept-queue")
 	InboxCheck         = subcommand("inbox check")
 	InboxCopyClaims    = subcommand("inbox copy-claims")
 	InboxForget        = subcommand("inbox forget")

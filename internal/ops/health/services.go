@@ -15,17 +15,6 @@ type Service struct {
 	Instances         []queues.Instance
 }
 
-// Rate adds up those of its queues. known is false if one of them lacks its history.
-func (s Service) Rate() (sum queues.Rate, known bool) {
-	known = true
-	for _, q := range s.Queues {
-		sum = queues.Rate{Processed: sum.Processed + q.Rate.Processed, Duplicate: sum.Duplicate + q.Rate.Duplicate, Failed: sum.Failed + q.Rate.Failed}
-		known = known && q.History != nil
-	}
-
-	return sum, known
-}
-
 // Services groups the queues and instances by name. Queues without a consumer come last.
 func (h Health) Services() (all []Service) {
 	find := func(name, database string) *Service {

@@ -273,9 +273,6 @@ func (e *Erased) eraseHolds(ctx context.Context, d system.Database) error {
 
 	return db.Write(ctx, func(q *sqldb.Tx) error {
 		holds := " FROM " + queued.Table + " WHERE " + queued.IsHold(q.Dialect)
-		if !q.One([]any{new(int64)}, "SELECT id"+holds+" LIMIT 1") { // an older table also lacks the column held_key
-			return nil
-		}
 
 		var ids []int64
 		for some := range slices.Chunk(keys, idsAtOnce) {

@@ -151,8 +151,7 @@ type Instance struct {
 
 // Report is the history of one inbox. Its times are those of the database's clock.
 type Report struct {
-	Now  time.Time
-	Step time.Duration
+	Now time.Time
 	// Consumers lacks those that had no messages. It can have names that are no longer registered.
 	Consumers map[string]Consumer
 	// Backlogs has the consumers whose instances have counted their queues within a day.

@@ -74,7 +74,7 @@ func Read(ctx context.Context, recorder *Recorder, span Span) (Report, error) {
 		return Report{}, err
 	}
 
-	r := Report{Now: stored.Now, Step: span.Step(), Consumers: make(map[string]Consumer, len(stored.Rows))}
+	r := Report{Now: stored.Now, Consumers: make(map[string]Consumer, len(stored.Rows))}
 	r.Backlogs, r.Crashes = make(map[string]Backlog), make(map[string][]time.Time)
 	for _, row := range stored.Rows {
 		rec, err := decode(row)

@@ -44,17 +44,14 @@ func (d *Dialect) Find(ctx context.Context, q Querier, schema, table, column str
 	return Present, err
 }
 
-// HasColumn reports whether one of our tables has a column now. It is for the transactions of Read and Write.
-func (q *Tx) HasColumn(table, column string) bool { return q.FindColumn(table, column) == Present }
-
-// FindColumn is HasColumn for callers that must tell a hidden column from a missing one.
-func (q *Tx) FindColumn(table, column string) Presence {
+// hasTable reports whether one of our tables exists now. It is for the transactions of Read and Write.
+func (q *Tx) hasTable(table string) bool {
 	presence := Missing
 	if q.Err == nil {
-		presence, q.Err = q.Find(q.ctx, q.sql, "", table, column)
+		presence, q.Err = q.Find(q.ctx, q.sql, "", table, "")
 	}
 
-	return presence
+	return presence == Present
 }
 
 // ErrMayBeMissing marks a refused statement whose table may not exist: MySQL gives a user without a privilege the same

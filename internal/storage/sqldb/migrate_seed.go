@@ -28,7 +28,7 @@ func (db *DB) FilledTable(ctx context.Context) (filled string, err error) {
 	slices.Sort(tables)
 
 	err = db.Read(ctx, func(q *Tx) {
-		if q.HasColumn(defaultClaimsTable, "") { // under another name, its consumers are in the registry
+		if q.hasTable(defaultClaimsTable) { // under another name, its consumers are in the registry
 			tables = append(tables, defaultClaimsTable)
 		}
 		for _, table := range tables {

@@ -50,10 +50,6 @@ func TestAHoldIsNoMessage(t *testing.T) {
 			}
 		}))
 
-		if n, err := heldQueue(t, db, "evicted").Evict(ctx, func(queued.Row) error { return nil }); n != 1 || err != nil {
-			t.Errorf("%d rows became letters, want 1: %v", n, err)
-		}
-
 		moved := heldQueue(t, db, "moved")
 		testkit.Must(t, db.Write(ctx, func(q *sqldb.Tx) error {
 			moved.MoveToOutbox(q)

@@ -1,7 +1,6 @@
 package queued_test
 
 import (
-	"errors"
 	"slices"
 	"testing"
 
@@ -86,47 +85,6 @@ func TestALaneWithoutAFrontRowIsRepairedOrReported(t *testing.T) {
 			return err
 		})
 	})
-}
-
-func TestAnEvictionLosesNoRowAndKeepsTheOrder(t *testing.T) {
-	t.Parallel()
-	eachFault(t, func(t *testing.T, u *faultyQueue) {
-		u.add("a1", "a2")
-		var kept []string
-		evict := func() error {
-			_, err := u.Evict(t.Context(), func(r queued.Row) error {
-				kept = append(kept, r.Message.UUID)
-				return nil
-			})
-			return err
-		}
-
-		if u.failing(evict) != nil {
-			testkit.Must(t, evict())
-		}
-		u.wantState("")
-		if !slices.Equal(slices.Compact(kept), []string{"a1", "a2"}) { // a row whose DELETE has failed comes again
-			t.Errorf("it passed on %q", kept)
-		}
-	})
-}
-
-func TestAnEvictionStopsAtARowThatIsNotKept(t *testing.T) {
-	t.Parallel()
-	u := newFaultyQueue(t)
-	u.add("a1", "b1", "c1")
-
-	errFull := errors.New("no room")
-	evicted, err := u.Evict(t.Context(), func(r queued.Row) error {
-		if r.Message.UUID == "b1" {
-			return errFull
-		}
-		return nil
-	})
-	if evicted != 1 || !errors.Is(err, errFull) {
-		t.Errorf("it evicted %d rows, want 1 and the error: %v", evicted, err)
-	}
-	u.wantState("b1 c1")
 }
 
 // An empty answer lets messages pass their lane, leaves due rows unread, or makes a recovery send events again.

@@ -105,7 +105,7 @@ func TestAPayloadAboveThePacketLimitRunsWholeAndInItsTurn(t *testing.T) {
 	u.wantEmpty()
 }
 
-func TestOperatorsSeeAndEvictARowInPartsAsAnyOther(t *testing.T) {
+func TestOperatorsSeeARowInPartsAsAnyOther(t *testing.T) {
 	t.Parallel()
 	u := newPacketQueue(t)
 	u.add("large")
@@ -133,14 +133,11 @@ func TestOperatorsSeeAndEvictARowInPartsAsAnyOther(t *testing.T) {
 	}
 	testkit.Says(t, err.Error(), "exceeds max_allowed_packet")
 
-	evicted, err := u.Evict(t.Context(), func(r queued.Row) error {
-		u.wantWhole(r.Message)
-		return nil
-	})
-	if err != nil || evicted != 1 {
-		t.Errorf("evicted %d rows: %v", evicted, err)
+	pages, err := queued.Holder{Queue: u.Queue, Name: "ada"}.Exchange(t.Context(), nil, queued.Demand{Pages: 1})
+	if err != nil || len(pages) != 1 {
+		t.Fatalf("the refused move has left %d pages: %v", len(pages), err)
 	}
-	u.wantEmpty()
+	u.wantWhole(pages[0].Message)
 }
 
 func TestARowWithAMissingPartDoesNotRunAndCanBeErased(t *testing.T) {
