@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/delivery/stack"
 	"github.com/sekali-mq/sekali/internal/ops/letters"
 	"github.com/sekali-mq/sekali/internal/ops/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -86,20 +85,12 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (letters.P
 	}
 
 	system := *h.system
-	system.Host = virtualHost(pub)
+	system.Host = port.VirtualHostOf(pub)
 	if _, ok := pub.(port.Service); ok {
 		system.Broker = nil
 	}
 
 	return letters.Check(ctx, &system, c)
-}
-
-func virtualHost(pub broker.Publisher) string {
-	if p, ok := stack.PublisherAs[broker.VirtualHoster](pub); ok {
-		return p.VirtualHost()
-	}
-
-	return ""
 }
 
 // publisher returns that of the Config, or the service that must send the letters of f. The CLI's console without a
@@ -114,7 +105,7 @@ func (h *Handler) publisherOfRun(ctx context.Context, run dlq.Run) (broker.Publi
 }
 
 func (h *Handler) choosePublisher(handOver func(own string) (broker string, err error)) (broker.Publisher, error) {
-	own := cmp.Or(port.BrokerOf(h.config.Publisher), virtualHost(h.config.Publisher))
+	own := cmp.Or(port.BrokerOf(h.config.Publisher), port.VirtualHostOf(h.config.Publisher))
 	if _, ok := h.config.Publisher.(port.Service); own == "" && !ok { // nothing is known of it
 		return h.config.Publisher, nil
 	}

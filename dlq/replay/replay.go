@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -40,14 +39,7 @@ func Migrate(ctx context.Context, db *sql.DB) error {
 }
 
 // Schema returns the statements that create the tables. The dialect is "postgres", "mysql" (also for MariaDB) or "sqlite".
-func Schema(dialect string) (string, error) {
-	text, err := recovery.Tables.Text(dialect)
-	if err != nil {
-		return "", driver.ConfigErrorf("schema of replay", "%w", err)
-	}
-
-	return text, nil
-}
+func Schema(dialect string) (string, error) { return recovery.Tables.Schema(dialect) }
 
 // Service is the database of a producer or consumer.
 type Service struct {

@@ -60,12 +60,8 @@ func (l *Ledger) purge(ctx context.Context, cutoff time.Time, record func(*sqldb
 	for after := int64(0); ; {
 		var ids []int64
 		err := l.db.Write(ctx, func(q *sqldb.Tx) error {
-			ids = nil
-			q.Each(func(scan func(into ...any)) {
-				var id int64
-				scan(&id)
-				ids = append(ids, id)
-			}, "SELECT id FROM sekali_calls WHERE id > ? AND state = 'done' AND until_at < ? ORDER BY id LIMIT ?",
+			ids = sqldb.Column[int64](q,
+				"SELECT id FROM sekali_calls WHERE id > ? AND state = 'done' AND until_at < ? ORDER BY id LIMIT ?",
 				after, cutoff, purgePage)
 			if len(ids) > 0 {
 				q.Exec(q.DeleteByID("sekali_calls")+"id IN ?", ids)

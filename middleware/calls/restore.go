@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/delivery/letter"
@@ -163,8 +164,6 @@ func (m *caller) doubt(q *sqldb.Tx, c inbox.Claim, in arrival, r row, restoredAt
 	j.Idle, j.Changed, j.Unfound = false, false, false
 
 	quiet := restoredAt.Add(m.config.Timeout)
-	if r.until.After(quiet) {
-		quiet = r.until
-	}
+	quiet = times.Later(quiet, r.until)
 	m.reserve(q, c, &r, quiet)
 }

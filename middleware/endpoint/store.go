@@ -156,18 +156,15 @@ func (s privateStore) Erase(ctx context.Context, key string, n inbox.Note) (dele
 	}
 
 	forms := wire.StoredForms(key)
-	err = s.db.Write(ctx, func(q *sqldb.Tx) (err error) {
-		deleted = 0
-		if result := q.Exec("DELETE FROM "+s.table+" WHERE message_key IN ?", forms); q.Err == nil {
-			deleted, err = result.RowsAffected()
-		}
+	err = s.db.Write(ctx, func(q *sqldb.Tx) error {
+		deleted = q.Affected("DELETE FROM "+s.table+" WHERE message_key IN ?", forms)
 		if deleted > 0 {
 			q.Action(actions.Schema, erasure.Of(key).Entry(driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: erasure.Action, Key: forms[0], Detail: fmt.Sprintf("HTTP responses: %d", deleted),
 			}))
 		}
-		return err
+		return nil
 	})
 	if err != nil {
 		return 0, fmt.Errorf("erase the responses to %q: %w", key, err)

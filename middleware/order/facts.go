@@ -58,13 +58,8 @@ const whereKeys = " WHERE consumer = ? AND group_key >= ? AND group_key < ?"
 
 // recorded returns Group and Number of a consumer. They are not known if only older releases have run it.
 func (s *Store) recorded(q *sqldb.Tx, consumer string) (c Config, known bool) {
-	var keys []string
 	from, to := numbering.RulesPrefix.Range()
-	q.Each(func(scan func(...any)) {
-		var key string
-		scan(&key)
-		keys = append(keys, key)
-	}, "SELECT group_key FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
+	keys := sqldb.Column[string](q, "SELECT group_key FROM "+s.groups+whereKeys+" ORDER BY group_key", consumer, from, to)
 
 	stored, known := numbering.ParseRules(keys)
 	return Config{Group: stored.Group, Number: stored.Number}, known

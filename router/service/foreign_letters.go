@@ -59,23 +59,15 @@ func (a *App) isForeign(deadLetterQueue, diedIn string) bool {
 
 // isNamedAfterOwnQueue reports whether a dead letter queue has the default name, which other teams have no reason to use.
 func (a *App) isNamedAfterOwnQueue(deadLetterQueue string) bool {
-	for _, r := range a.runningRoutes() {
-		if deadLetterQueue == a.broker.Queue(r.Topic)+".dlq" {
-			return true
-		}
-	}
-
-	return false
+	return slices.ContainsFunc(a.runningRoutes(), func(r route) bool {
+		return deadLetterQueue == a.broker.Queue(r.Topic)+".dlq"
+	})
 }
 
 func (a *App) readsQueue(queue string) bool {
-	for _, r := range a.runningRoutes() {
-		if queue == r.Topic || queue == a.broker.Queue(r.Topic) {
-			return true
-		}
-	}
-
-	return false
+	return slices.ContainsFunc(a.runningRoutes(), func(r route) bool {
+		return queue == r.Topic || queue == a.broker.Queue(r.Topic)
+	})
 }
 
 func (a *App) warnForeign(deadLetterQueue, diedIn string) {

@@ -105,12 +105,8 @@ func (l *Sender) offered(ctx context.Context, check *sqldb.IdleCheck, queues []s
 	}
 
 	err = l.Read(ctx, func(q *store.Tx) {
-		q.Each(func(scan func(...any)) {
-			var id string
-			scan(&id)
-			runs = append(runs, id)
-		}, "SELECT DISTINCT run_id FROM sekali_run_leases WHERE queue IN ? AND until <= now() AND "+
-			redriverow.IsDelegated, queues)
+		runs = sqldb.Column[string](q.Tx, "SELECT DISTINCT run_id FROM sekali_run_leases "+
+			"WHERE queue IN ? AND until <= now() AND "+redriverow.IsDelegated, queues)
 	})
 
 	return runs, err

@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/delivery/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -63,11 +64,7 @@ func (r *Runner) deadLetterQueues(ctx context.Context, queue string, consumers [
 	var names []string
 	var hasMovedLetters bool
 	err := r.l.Read(ctx, func(q *store.Tx) {
-		q.Each(func(scan func(...any)) {
-			var source string
-			scan(&source)
-			names = append(names, source)
-		}, "SELECT DISTINCT source FROM sekali_dead_letters WHERE queue = ?", queue)
+		names = sqldb.Column[string](q.Tx, "SELECT DISTINCT source FROM sekali_dead_letters WHERE queue = ?", queue)
 		hasMovedLetters = q.One([]any{new(int64)}, "SELECT l.id FROM sekali_letter_originals o "+
 			"JOIN sekali_dead_letters l ON l.id = o.letter_id WHERE l.queue = ? AND o.queue <> l.queue LIMIT 1", queue)
 	})

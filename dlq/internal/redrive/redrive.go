@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq/internal/query"
 	"github.com/sekali-mq/sekali/dlq/internal/store"
 	"github.com/sekali-mq/sekali/dlq/internal/verdict"
-	"github.com/sekali-mq/sekali/internal/delivery/stack"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
@@ -133,18 +132,14 @@ func (l *Sender) Redrive(ctx context.Context, pub broker.Publisher, c Config) (_
 	if err := environment.CheckDecided(ctx, l.DB); err != nil {
 		return Run{}, err
 	}
-	c.Filter.VirtualHost = cmp.Or(c.Filter.VirtualHost, virtualHost(pub))
+	c.Filter.VirtualHost = cmp.Or(c.Filter.VirtualHost, port.VirtualHostOf(pub))
 	r := &Runner{l: l, Config: c}
 	r.Run = Run{ID: runID(), State: Running, Who: dead.Clean(c.Note.Who, dead.MaxText), Why: dead.Clean(c.Note.Why, dead.MaxText)}
 	err = l.Write(ctx, func(q *store.Tx) error {
-		r.Run.Queues = nil
 		q.One([]any{&r.bound}, "SELECT coalesce(MAX(id), 0) FROM sekali_dead_letters")
 		where, args := query.Where(c.Filter, dead.Waiting, dead.Sending)
-		q.Each(func(scan func(...any)) {
-			var queue string
-			scan(&queue)
-			r.Run.Queues = append(r.Run.Queues, queue)
-		}, "SELECT DISTINCT queue FROM sekali_dead_letters"+where+" AND queue <> '' ORDER BY queue", args...)
+		r.Run.Queues = sqldb.Column[string](q.Tx,
+			"SELECT DISTINCT queue FROM sekali_dead_letters"+where+" AND queue <> '' ORDER BY queue", args...)
 		r.use(pub)
 		if err := r.reserve(q); err != nil {
 			return err
@@ -175,14 +170,6 @@ func (r *Runner) finish(ctx context.Context) (Run, error) {
 		return r.follow(ctx, service.Wait)
 	}
 	return r.drive(ctx)
-}
-
-// virtualHost returns that of a publisher to RabbitMQ, and "" for others.
-func virtualHost(pub broker.Publisher) string {
-	if p, ok := stack.PublisherAs[broker.VirtualHoster](pub); ok {
-		return p.VirtualHost()
-	}
-	return ""
 }
 
 // runID sorts by time and is unique, also if the tables are created anew: keys contain it.
@@ -242,7 +229,7 @@ func (l *Sender) Resume(ctx context.Context, pub broker.Publisher, id string, c 
 			return errors.New("it is done")
 		case Running, Paused:
 		}
-		if host, now := r.Config.Filter.VirtualHost, virtualHost(pub); host != "" && now != "" && host != now {
+		if host, now := r.Config.Filter.VirtualHost, port.VirtualHostOf(pub); host != "" && now != "" && host != now {
 			return fmt.Errorf("it sends to virtual host %q, and this publisher to %q: connect to the first one", host, now)
 		}
 		attended := r.Run.Delegated && r.Run.State == Running && !r.Run.Stale

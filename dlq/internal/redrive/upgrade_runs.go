@@ -92,12 +92,9 @@ func (r *Runner) pinLetters(q *store.Tx) {
 		where += " AND NOT (state = 'waiting' AND copy_of <> 0 AND message_key = '')"
 	}
 
-	f.Kind, f.Run, f.IDs = "", "", nil
-	q.Each(func(scan func(...any)) {
-		var id int64
-		scan(&id)
-		f.IDs = append(f.IDs, id)
-	}, "SELECT id FROM sekali_dead_letters"+where+" AND id > ? AND id <= ? ORDER BY id LIMIT ?",
+	f.Kind = ""
+	f.Run = ""
+	f.IDs = q.SelectIDs("SELECT id FROM sekali_dead_letters"+where+" AND id > ? AND id <= ? ORDER BY id LIMIT ?",
 		append(args, r.last, r.bound, query.MaxIDs+1)...)
 
 	switch {

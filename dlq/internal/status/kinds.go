@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/internal/dead"
 	"github.com/sekali-mq/sekali/dlq/internal/query"
 	"github.com/sekali-mq/sekali/dlq/internal/store"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -89,9 +90,7 @@ func (k *Kind) queueAmong(consumers []dead.Registered) string {
 // add letters of the same kind that are in another state.
 func (k *Kind) add(more Kind) {
 	k.Count += more.Count
-	if more.Since.Before(k.Since) {
-		k.Since = more.Since
-	}
+	k.Since = times.Earlier(k.Since, more.Since)
 	if more.Last.After(k.Last) {
 		k.Last, k.Example, k.Error = more.Last, more.Example, more.Error
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/internal/query"
 	"github.com/sekali-mq/sekali/dlq/internal/store"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/delivery/letter"
@@ -132,9 +133,7 @@ func Read(ctx context.Context, l *store.Table, b Broker) (all []Status, err erro
 		if s.DyingSince.IsZero() || k.Since.Before(s.DyingSince) {
 			s.DyingSince = k.Since
 		}
-		if k.Last.After(s.LastDeath) {
-			s.LastDeath = k.Last
-		}
+		s.LastDeath = times.Later(s.LastDeath, k.Last)
 	}
 	parked, err := Kinds(ctx, l, query.Filter{States: []dead.State{dead.Parked}})
 	if err != nil {

@@ -60,12 +60,6 @@ func Correlations(m *dead.Message) []string {
 }
 
 // SelectIDs runs a SELECT of one column of IDs.
-func (q *Tx) SelectIDs(text string, args ...any) (all []int64) {
-	q.Each(func(scan func(...any)) {
-		var id int64
-		scan(&id)
-		all = append(all, id)
-	}, text, args...)
-
-	return all
+func (q *Tx) SelectIDs(text string, args ...any) []int64 {
+	return sqldb.Column[int64](q.Tx, text, args...)
 }

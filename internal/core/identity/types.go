@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -84,19 +83,7 @@ func headerText(m Headers, name string) string {
 		return ""
 	}
 
-	switch v := value.(type) {
-	case nil:
-		return ""
-	case string:
-		return v
-	case []byte:
-		return string(v)
-	}
-
-	if digits, ok := Integer(value); ok {
-		return digits
-	}
-	return fmt.Sprint(value)
+	return plain(value)
 }
 
 // guessed are the places that can differ between true copies: type and name may mean anything, and __TypeId__ is a

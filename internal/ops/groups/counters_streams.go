@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -135,9 +136,7 @@ func (a *advance) positions(ctx context.Context, r *reader) (err error) {
 			if p.Failed { // its retry may be anywhere
 				last++
 			}
-			if hash == 0 {
-				hash = usual
-			}
+			hash = cmp.Or(hash, usual)
 
 			switch stream, ours := numbering.Stream(a.names[hash], a.database); {
 			case last < 1, !ours && a.names[hash] != "":

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"unicode"
 	"unicode/utf8"
 
@@ -64,12 +65,7 @@ func ParseBody(saved []byte) ([]byte, error) {
 }
 
 func hasPrefix(b []byte, prefixes ...string) bool {
-	for _, prefix := range prefixes {
-		if bytes.HasPrefix(b, []byte(prefix)) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return bytes.HasPrefix(b, []byte(prefix)) })
 }
 
 // checkJSON says in which line a text stops being JSON in UTF-8. It builds no values, so it needs little memory. More

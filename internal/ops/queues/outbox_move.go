@@ -118,15 +118,7 @@ func readdress(
 			if table == "sekali_outbox_aside" {
 				set += outboxrow.Unpark
 			}
-			result := q.Exec("UPDATE "+table+set+" WHERE topic = ? AND "+which, args...)
-			if q.Err != nil {
-				return nil //nolint:nilerr // Write reports it, or tries again
-			}
-			rows, err := result.RowsAffected()
-			if err != nil {
-				return err
-			}
-			moved += rows
+			moved += q.Affected("UPDATE "+table+set+" WHERE topic = ? AND "+which, args...)
 		}
 
 		if hasLog && moved > 0 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/ops/system"
 )
 
@@ -102,7 +103,5 @@ func (q *Queue) add(database string, own dlq.Status) {
 	if q.DyingSince.IsZero() || own.DyingSince.Before(q.DyingSince) {
 		q.DyingSince = own.DyingSince
 	}
-	if own.LastDeath.After(q.LastDeath) {
-		q.LastDeath = own.LastDeath
-	}
+	q.LastDeath = times.Later(q.LastDeath, own.LastDeath)
 }

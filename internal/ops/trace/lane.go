@@ -276,11 +276,7 @@ func (e *Erased) eraseHolds(ctx context.Context, d system.Database) error {
 
 		var ids []int64
 		for some := range slices.Chunk(keys, idsAtOnce) {
-			q.Each(func(scan func(...any)) {
-				var id int64
-				scan(&id)
-				ids = append(ids, id)
-			}, "SELECT id"+holds+" AND held_key IN ?", some)
+			ids = append(ids, sqldb.Column[int64](q, "SELECT id"+holds+" AND held_key IN ?", some)...)
 		}
 		for some := range slices.Chunk(ids, idsAtOnce) {
 			q.Exec(q.DeleteByID(queued.Table)+"id IN ?", some)

@@ -108,6 +108,16 @@ func (t Tables) packageName() string {
 	return t.component
 }
 
+// Schema is Text for the func Schema of a public package. Its error names that package.
+func (t Tables) Schema(dialect string) (string, error) {
+	text, err := t.Text(dialect)
+	if err != nil {
+		return "", driver.ConfigErrorf("schema of "+t.packageName(), "%w", err)
+	}
+
+	return text, nil
+}
+
 // Text returns the statements for a dialect: "postgres", "mysql" (also for MariaDB) or "sqlite".
 func (t Tables) Text(dialect string) (string, error) {
 	d, ok := dialects[dialect]

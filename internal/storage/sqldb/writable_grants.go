@@ -1,6 +1,7 @@
 package sqldb
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -76,9 +77,7 @@ func (d *Dialect) grantNames(ctx context.Context, tx *sql.Tx, schema, name strin
 	if err := tx.QueryRowContext(ctx, "SELECT DATABASE(), CURRENT_USER()").Scan(&database, &user); err != nil {
 		return "", "", err
 	}
-	if schema == "" {
-		schema = database.String
-	}
+	schema = cmp.Or(schema, database.String)
 	if at := strings.LastIndexByte(user, '@'); at >= 0 {
 		user = d.quote(user[:at]) + "@" + d.quote(user[at+1:])
 	}

@@ -8,6 +8,7 @@ package amqpdial
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/binary"
 	"io"
 	"math"
@@ -46,9 +47,7 @@ func newFilter(conn net.Conn) *filter {
 // start sets the negotiated size of a frame, where 0 means no limit. Until then, the peer may be no RabbitMQ, and every byte
 // passes unchanged.
 func (f *filter) start(frameMax int) {
-	if frameMax == 0 {
-		frameMax = math.MaxInt32
-	}
+	frameMax = cmp.Or(frameMax, math.MaxInt32)
 	f.frameMax.Store(int64(frameMax))
 }
 

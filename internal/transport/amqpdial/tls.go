@@ -1,6 +1,7 @@
 package amqpdial
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"net"
@@ -36,9 +37,7 @@ func secured(conn net.Conn, config amqp.Config, uri amqp.URI) net.Conn {
 	if config.TLSClientConfig != nil {
 		settings = config.TLSClientConfig.Clone()
 	}
-	if settings.ServerName == "" {
-		settings.ServerName = uri.Host
-	}
+	settings.ServerName = cmp.Or(settings.ServerName, uri.Host)
 
 	return tls.Client(conn, settings)
 }

@@ -1,6 +1,7 @@
 package amqpdial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -114,10 +115,7 @@ func (v *Visitor) logIn(config amqp.Config, uri amqp.URI) error {
 	if err := greet(v.conn, amqpHeader); err != nil {
 		return err
 	}
-	virtualHost := config.Vhost
-	if virtualHost == "" {
-		virtualHost = uri.Vhost
-	}
+	virtualHost := cmp.Or(config.Vhost, uri.Vhost)
 	_, err = request(v.conn, openConnection, frame(openConnection, text("sekali (keeps queues)"), text("vhost:"+virtualHost)))
 	if err != nil {
 		return err

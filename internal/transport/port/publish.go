@@ -145,6 +145,15 @@ func BrokerOf(p broker.Publisher) string {
 	return ""
 }
 
+// VirtualHostOf returns the virtual host or the broker's name that a publisher declares, also behind wrappers, or "".
+func VirtualHostOf(p broker.Publisher) string {
+	if hoster, ok := stack.PublisherAs[broker.VirtualHoster](p); ok {
+		return hoster.VirtualHost()
+	}
+
+	return ""
+}
+
 // routesItself reports whether a publisher needs no adapter: it names its virtual host, and routes retries itself.
 func routesItself(p broker.Publisher) bool {
 	_, ok := p.(broker.VirtualHoster)

@@ -36,12 +36,7 @@ type TurnHolders []string
 // ReadTurnHolders reads all leases of a database.
 func ReadTurnHolders(ctx context.Context, db *sqldb.DB) (holders TurnHolders, err error) {
 	err = db.Read(ctx, func(q *sqldb.Tx) {
-		holders = nil
-		q.Each(func(scan func(...any)) {
-			var holder string
-			scan(&holder)
-			holders = append(holders, holder)
-		}, "SELECT holder FROM "+db.Schema+TurnsTable+" WHERE ends_at > now()")
+		holders = sqldb.Column[string](q, "SELECT holder FROM "+db.Schema+TurnsTable+" WHERE ends_at > now()")
 	})
 
 	return holders, err

@@ -40,12 +40,8 @@ func (a *Audit) RecordIn(q *sqldb.Tx, one driver.Action) {
 // Keys returns the keys of the actions of one kind since a time, for a consumer with these names.
 func (a *Audit) Keys(ctx context.Context, names []string, action string, since time.Time) (keys []string, err error) {
 	err = a.db.Read(ctx, func(q *sqldb.Tx) {
-		keys = nil
-		q.Each(func(scan func(...any)) {
-			var key string
-			scan(&key)
-			keys = append(keys, key)
-		}, "SELECT message_key FROM sekali_actions WHERE consumer IN ? AND action = ? AND at >= ?", names, action, since)
+		keys = sqldb.Column[string](q,
+			"SELECT message_key FROM sekali_actions WHERE consumer IN ? AND action = ? AND at >= ?", names, action, since)
 	})
 
 	return keys, err

@@ -67,12 +67,8 @@ func (s *Store) Receipts(ctx context.Context, names, eventIDs []string) (map[str
 // Retrying returns the IDs of a consumer's events whose latest retry is due after a time.
 func (s *Store) Retrying(ctx context.Context, names []string, after time.Time) (ids []string, err error) {
 	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
-		ids = nil
-		q.Each(func(scan func(...any)) {
-			var id string
-			scan(&id)
-			ids = append(ids, id)
-		}, "SELECT event_id FROM sekali_receipts WHERE consumer IN ? AND retry_at > ?", names, after)
+		ids = sqldb.Column[string](q,
+			"SELECT event_id FROM sekali_receipts WHERE consumer IN ? AND retry_at > ?", names, after)
 	})
 
 	return ids, err

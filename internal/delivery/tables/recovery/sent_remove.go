@@ -79,11 +79,7 @@ func (s *Store) RelatedAfter(ctx context.Context, key string, after int64) iter.
 
 // DeleteSent deletes sent messages, and returns how many of them were left.
 func (s *Store) DeleteSent(q *sqldb.Tx, ids []int64) (deleted int64) {
-	if res := q.Exec(q.DeleteByID(s.sent())+"id IN ?", ids); q.Err == nil {
-		deleted, q.Err = res.RowsAffected()
-	}
-
-	return deleted
+	return q.Affected(q.DeleteByID(s.sent())+"id IN ?", ids)
 }
 
 // EraseReceipts deletes the receipts that have a key as their event ID or key.

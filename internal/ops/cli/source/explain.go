@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -244,12 +245,7 @@ func network(err error) string {
 	_, unknown := errors.AsType[x509.UnknownAuthorityError](err)
 	timeout, ok := errors.AsType[net.Error](err)
 	is := func(causes ...error) bool {
-		for _, cause := range causes {
-			if errors.Is(err, cause) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(causes, func(cause error) bool { return errors.Is(err, cause) })
 	}
 	switch {
 	case refused || unknown:

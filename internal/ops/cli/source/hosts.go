@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -24,7 +25,5 @@ func (s Source) findPrimary(c *pgconn.Config, timeout time.Duration) {
 			c.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPrimary
 		}
 	}
-	if c.ConnectTimeout == 0 {
-		c.ConnectTimeout = timeout
-	}
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, timeout)
 }

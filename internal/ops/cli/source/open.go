@@ -96,9 +96,7 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 		if err != nil {
 			return nil, err
 		}
-		if c.Timeout == 0 {
-			c.Timeout = timeout
-		}
+		c.Timeout = cmp.Or(c.Timeout, timeout)
 		c.Logger = &mysql.NopLogger{}
 		connector, err := mysql.NewConnector(c)
 		if err != nil {

@@ -213,9 +213,7 @@ func (q *queueState) decideRunning(ctx context.Context) error {
 	if q.depth != nil && q.depth.Waiting == 0 {
 		q.doubt = fmt.Sprintf("the queue is empty, so they are prefetched or lost: compare again in %s", q.Selection.Grace)
 	}
-	if limit.After(idle) {
-		limit = idle
-	}
+	limit = times.Earlier(limit, idle)
 
 	if limit.After(q.requeued) {
 		q.limit = place{micros: limit.UnixMicro()}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/recovery"
 	"github.com/sekali-mq/sekali/internal/ops/input"
 	"github.com/sekali-mq/sekali/internal/ops/system"
@@ -63,9 +64,7 @@ func (sc *Scope) TopicsUntil(ctx context.Context, until time.Time) (all []KeptTo
 			return nil, p.site.Unreachable(system.PartDatabase, err)
 		}
 		for _, t := range topics {
-			if t.Newest.After(until) {
-				t.Newest = until
-			}
+			t.Newest = times.Earlier(t.Newest, until)
 			if t.Oldest.Before(until) {
 				all = append(all, KeptTopic{t, p.name})
 			}
