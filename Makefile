@@ -181,7 +181,7 @@ MILLION := ./dlq ./internal/ops/cli ./middleware/outbox ./internal/testing/intte
 LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
-test-long: test-race test-versions test-sim test-sweep $(LONG_PARTS) test-handon test-mysql test-cluster ## Run all of the following parts
+test-long: test-race test-versions test-sim test-sweep $(LONG_PARTS) test-handon test-early test-mysql test-cluster ## Run all of the following parts
 test-race: cc ## Run the full matrix with the race detector
 test-contract: ## Check each guarantee on each broker and entry point
 test-sweep: ## Strike each request of the sweep's stories with each fault
@@ -234,6 +234,14 @@ test-handon: PACKAGES := $(CONTRACT) $(addprefix ./middleware/inbox/,mysqlinbox 
 	./internal/storage/sqldb/... $(addprefix ./internal/testing/inttest/databases/,joining transactions)
 test-handon:
 	@$(MAKE) --no-print-directory test-race PACKAGES='$(PACKAGES)' QUICK_BUILD="$(HAND_ON) $(QUICK_BUILD)"
+
+# On local servers, no claim would be early, so the linker forces that, too.
+EARLY := -ldflags=-X=$(SEKALI)/internal/storage/sqldb.forceEarly=on
+EARLY_PARTS := test-sim test-contract test-storms test-sweep
+
+.PHONY: test-early
+test-early: ## Run the simulation, the contract, the storms and the sweep with early claims wherever they are safe
+	@GOFLAGS="$(QUICK_BUILD) $(EARLY)" $(MAKE) --no-print-directory $(EARLY_PARTS)
 
 .PHONY: test-sim
 test-sim: ## Run many seeds of the simulation, which must reach every kind of fault; it needs no servers

@@ -29,6 +29,9 @@ type attempt struct {
 	// turn keeps other copies of the message waiting. Step 1 sets it.
 	turn *turn
 
+	// next is the argument of DoBefore, or nil.
+	next predictor
+
 	mode Mode
 	// isolation is the level of each run, unless the consumer's level was raised.
 	isolation sql.IsolationLevel
@@ -73,6 +76,9 @@ func (a *attempt) newRun() *run {
 	a.measured = measures{}
 	return r
 }
+
+// level returns the isolation level of the next run.
+func (a *attempt) level() sql.IsolationLevel { return cmp.Or(a.plan.level.get(), a.isolation) }
 
 // admit refuses an attempt that must not begin, and reads the consumer's mode.
 func (a *attempt) admit() error {

@@ -13,6 +13,7 @@ import (
 type flow struct {
 	gate     contention.Gate
 	declared atomic.Int64 // see SetConcurrency; 0 if it is not known
+	early    earlyPace
 }
 
 // SetConcurrency says how many messages of a consumer this process handles at once. With 1, the consumer's transactions
@@ -28,23 +29,15 @@ func (b privateInbox) SetConcurrency(consumer string, n int) {
 
 // enterGate waits until the consumer may have one more transaction. The gate narrows after deadlocks and serialization
 // failures, and widens after commits. InTx has none: it is not repeated, and may run inside the handler of a call.
-func (r *run) enterGate() error {
-	if !r.plan.registered {
-		return nil
-	}
-
-	var err error
-	r.place, err = r.plan.flow.gate.Enter(r.caller, r.claim.Key)
-	return err
+func (a *attempt) enterGate() (contention.Place, error) {
+	return a.plan.flow.gate.Enter(a.caller, a.claim.Key)
 }
 
 // leaveGate tells the gate how the run has ended.
-func (r *run) leaveGate(out Outcome, err error) {
+func (r *run) leaveGate(place contention.Place, out Outcome, err error) {
 	f := &r.plan.flow
 	result := contention.Neutral
-	if r.plan.registered {
-		defer func() { f.gate.Leave(r.place, result) }()
-	}
+	defer func() { f.gate.Leave(place, result) }()
 
 	switch {
 	case ClassOf(err) == driver.Transient && sqldb.IsConflict(err):

@@ -144,7 +144,7 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 	a := &attempt{inbox: b, plan: b.noConsumer, caller: ctx, isolation: level}
 	r := a.newRun()
 	var returned error
-	_, err := r.transact(claimNothing, func(ctx context.Context) error {
+	_, err := r.claimAndHandle(claimNothing, func(ctx context.Context) error {
 		if r.joined == nil && level != sql.LevelDefault {
 			return driver.ConfigErrorf("InTxAt", "this store cannot change its isolation level: use InTx")
 		}

@@ -1,17 +1,16 @@
 package inbox
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"sync/atomic"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/middleware/inbox/internal/contention"
 )
 
 // A run is one transaction of an attempt. It is also the context that the handler gets, see Value.
@@ -22,11 +21,14 @@ type run struct {
 	*attempt
 
 	cancel context.CancelFunc
-	place  contention.Place // at the consumer's gate
 	slot   sqldb.Slot
 	// session is nil before the transaction has begun, and from its commit or rollback on.
 	session   driver.Session
 	committed bool
+	// early is nil unless the transaction has begun before its attempt, see early.go.
+	early *earlyClaim
+	// claimTook is the time of BEGIN and the claim.
+	claimTook time.Duration
 
 	// claims are the rows that the run has tried to insert. For one message, its row decides the outcome.
 	claims   []claimRow
@@ -44,12 +46,16 @@ type run struct {
 
 // begin takes a connection, begins the transaction and inserts the claims. After an error, no transaction is open.
 func (r *run) begin(claim claimFunc) (found finding, err error) {
-	r.Context, r.cancel = context.WithTimeout(context.Background(), r.inbox.config.Deadline)
+	if r.early == nil {
+		r.startDeadline()
+	}
 	r.describeTx()
 
 	// A shutdown ends the waits for a connection and for the claim, but no handler that has started.
 	detach := context.AfterFunc(r.caller, r.cancel)
-	r.slot, err = r.takeSlot()
+	if r.early == nil {
+		r.slot, err = r.takeSlot()
+	}
 	if err == nil {
 		found, err = claim(r)
 	}
@@ -72,6 +78,11 @@ func (r *run) begin(claim claimFunc) (found finding, err error) {
 	return found, nil
 }
 
+// startDeadline gives the run its context.
+func (r *run) startDeadline() {
+	r.Context, r.cancel = context.WithTimeout(context.Background(), r.inbox.config.Deadline)
+}
+
 // describeTx fills in what the store must know of the transaction before it begins.
 func (r *run) describeTx() {
 	tx := &r.tx
@@ -85,7 +96,7 @@ func (r *run) describeTx() {
 	tx.Origin = r.plan.origin
 	tx.Repeatable = r.plan.registered
 	tx.Observing = r.mode == Observe
-	tx.Isolation = cmp.Or(r.plan.level.get(), r.isolation)
+	tx.Isolation = r.level()
 	if r.claim.Key != "" {
 		tx.ClaimWait = r.plan.claimWait
 	}

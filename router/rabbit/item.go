@@ -45,6 +45,9 @@ func (s *subscription) take(until context.Context, ses *session, d *amqp.Deliver
 	if s.dropin == nil { // in an application, the service acknowledges, and not a chain of middleware
 		it.settlement.Chain = &s.receiver.chain
 	}
+	if s.owner.config.Concurrency == 1 {
+		it.ctx.Delivery.Lookahead = &s.workers.next
+	}
 	it.ctx.AMQP.Keeper = it
 	it.ctx.AMQP.SoleConsumer = s.soleConsumer
 	it.ctx.AMQP.TakesOver = takesOver

@@ -132,19 +132,30 @@ func (s *subscription) review(ses *session, busy bool) error {
 }
 
 // hand gives an item to a worker, or back to the broker if the channel or the subscription ends first.
-func (s *subscription) hand(ses *session, it *item) (err error) {
+func (s *subscription) hand(ses *session, it *item) error {
+	s.workers.next.show(it)
+	hasWorker, err := s.awaitWorker(ses)
+	s.workers.next.show(nil)
+
+	if hasWorker {
+		s.startInTurn(it)
+	} else {
+		s.giveBack(it)
+	}
+	return err
+}
+
+func (s *subscription) awaitWorker(ses *session) (hasWorker bool, err error) {
 	for err == nil && ses.until.Err() == nil {
 		select {
 		case s.workers.busy <- struct{}{}:
-			s.startInTurn(it)
-			return nil
+			return true, nil
 		case <-s.pace.review:
 			err = s.review(ses, true)
 		case <-ses.until.Done():
 		}
 	}
-	s.giveBack(it)
-	return err
+	return false, err
 }
 
 // answer returns the answer for an item. Its ack may wait only if a second delivery would be skipped.

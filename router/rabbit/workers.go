@@ -20,6 +20,7 @@ type workers struct {
 	lanes   lanes          // unused without SubscriberConfig.OrderBy
 	started sync.WaitGroup // the items between start and leave
 	running atomic.Int64   // handlers
+	next    lookahead
 }
 
 func newWorkers(n int) workers {

@@ -38,6 +38,8 @@ type Parts struct {
 	AwaitDatabase DatabaseWaiter
 	// Heartbeat writes the history and the rows of this process now, so that operators need not wait for their timers.
 	Heartbeat func()
+	// EndEarlyClaims rolls back the transactions that were begun for messages that have not started.
+	EndEarlyClaims func()
 }
 
 // A Prober returns an error if an operator has paused a consumer, or its database is unavailable. It may rely on a
@@ -50,6 +52,7 @@ type DatabaseWaiter func(ctx context.Context, consumer string, patience time.Dur
 
 // ReturnConnections gives the pool the connections that wait for a further message, so that closing the pool closes them.
 func (p *Parts) ReturnConnections() {
+	p.EndEarlyClaims()
 	if keeper, ok := p.Store.(sqldb.ConnectionKeeper); ok {
 		keeper.ReturnConnections()
 	}

@@ -42,6 +42,8 @@ type Tx struct {
 	Repeatable bool
 	// Repeated reports that an earlier run of this attempt has called Repeat.
 	Repeated bool
+	// Early is true if the transaction begins while the consumer's previous one commits.
+	Early bool
 	// Observing is true in mode Observe.
 	Observing bool
 	// Original is the stored fingerprint of the message that an observed duplicate is a copy of, or nil.

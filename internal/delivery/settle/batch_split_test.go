@@ -19,7 +19,7 @@ func TestMessagesRunAloneAfterAnUnknownCommitOfTheirBatch(t *testing.T) {
 	box, err := testinbox.Inbox(t, "sqlite", db.DB, inbox.Config{Service: "test"})
 	testkit.Must(t, err)
 	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "c"}))
-	s := New(Config{Inbox: box, Policy: delays(), Logger: slog.New(slog.DiscardHandler)})
+	s := New(Config{Inbox: box, Key: inbox.DefaultKey, Policy: delays(), Logger: slog.New(slog.DiscardHandler)})
 
 	batch := make([]*member[*delivered], batchFew+1)
 	for i := range batch {

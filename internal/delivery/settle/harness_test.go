@@ -86,7 +86,7 @@ func newSettler(p Policy, log *slog.Logger, run func(attempt int) (inbox.Outcome
 		log = slog.New(slog.DiscardHandler)
 	}
 	box, _ := inbox.New(noStore{}, inbox.Config{}) // that Config is valid
-	s := New(Config{Inbox: box, Policy: p, PublishTimeout: time.Second, Logger: log})
+	s := New(Config{Inbox: box, Key: inbox.DefaultKey, Policy: p, PublishTimeout: time.Second, Logger: log})
 	s.stopped = func(string, error) {}
 	s.once = func(ctx context.Context, _ *inbox.Claim, _ Message, handle func(ctx context.Context) error) (inbox.Outcome, error) {
 		out, err := run(inbox.Attempt(ctx))

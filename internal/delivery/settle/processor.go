@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -18,9 +19,9 @@ type Processor struct {
 }
 
 // doProcessor is Inbox.Do for a Processor. A message of a type that it ignores is no conflict.
-func (s *Settler) doProcessor(ctx context.Context, claim *inbox.Claim, handle Handler) (inbox.Outcome, error) {
+func (s *Settler) doProcessor(ctx context.Context, claim *inbox.Claim, handle Handler, next Followed) (inbox.Outcome, error) {
 	claim.Content = identity.Dispatched(claim.Content)
-	out, err := s.config.Inbox.Do(ctx, *claim, handle)
+	out, err := private.Of(s.config.Inbox).DoBefore(ctx, *claim, handle, next)
 
 	canTry := !s.config.Processor.Calls && !s.config.Ordered
 	if out != inbox.Conflict || !errors.Is(err, identity.ErrOtherType) || !canTry {

@@ -21,7 +21,7 @@ func TestSearchIsolatesFailingMessagesCheaply(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := New(Config{Inbox: box, Policy: delays(), Logger: slog.New(slog.DiscardHandler)})
+	s := New(Config{Inbox: box, Key: inbox.DefaultKey, Policy: delays(), Logger: slog.New(slog.DiscardHandler)})
 	random := rand.New(rand.NewPCG(1, 0))
 
 	const size = 120

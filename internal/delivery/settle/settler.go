@@ -92,7 +92,7 @@ type Settler struct {
 	stopped    func(consumer string, why error)                                                                // Inbox.Stopped
 	once       func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
 
-	opaqueKey      bool                // tools cannot apply the key rule, see Note
+	opaqueKey      bool                // the key rule has a func of the user, see Note and Predict
 	onFirstDefault sync.Map            // names of consumers, see Register
 	keyWarned      once.Set[[2]string] // see readKey
 
@@ -110,10 +110,8 @@ func New(c Config) *Settler {
 	}
 	s.once = s.Once
 	s.probeInbox = inboxlink.Of(c.Inbox).Probe
-	if c.Recovery.On() {
-		_, err := inbox.ParseKey(c.Key.String())
-		s.opaqueKey = err != nil
-	}
+	_, err := inbox.ParseKey(c.Key.String())
+	s.opaqueKey = err != nil
 	return s
 }
 
@@ -161,10 +159,11 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 			ctx = inbound.WithSource(ctx, source)
 		}
 		ctx = found.Context(ctx)
+		next, _ := m.(Followed)
 		if s.config.Processor != nil {
-			out, err = s.doProcessor(ctx, claim, handle)
+			out, err = s.doProcessor(ctx, claim, handle, next)
 		} else {
-			out, err = s.config.Inbox.Do(ctx, *claim, handle)
+			out, err = private.Of(s.config.Inbox).DoBefore(ctx, *claim, handle, next)
 		}
 		return s.afterClaim(ctx, *claim, m, out, err)
 	case errors.Is(err, inbox.Skip):

@@ -72,19 +72,38 @@ func (p *Slots) Take(ctx context.Context, size int) (Slot, error) {
 		return Slot{}, nil
 	}
 
-	p.mu.Lock()
-	if cap(p.taken) != size-1 { // a *sql.DB can be resized
-		p.taken = make(chan struct{}, size-1)
-	}
-	taken := p.taken
-	p.mu.Unlock()
-
+	taken := p.channelFor(size)
 	select {
 	case taken <- struct{}{}:
 		return Slot{taken}, nil
 	case <-ctx.Done():
 		return Slot{}, fmt.Errorf("wait for a connection (claims may use %d of %d): %w", size-1, size, ctx.Err())
 	}
+}
+
+// TakeIfFree is Take for a second transaction of a caller that has one open. It does not wait.
+func (p *Slots) TakeIfFree(size int) (_ Slot, ok bool) {
+	if size < 2 {
+		return Slot{}, size == 0
+	}
+
+	taken := p.channelFor(size)
+	select {
+	case taken <- struct{}{}:
+		return Slot{taken}, true
+	default:
+		return Slot{}, false
+	}
+}
+
+func (p *Slots) channelFor(size int) chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if cap(p.taken) != size-1 { // a *sql.DB can be resized
+		p.taken = make(chan struct{}, size-1)
+	}
+	return p.taken
 }
 
 // Release frees the slot. Call it once.

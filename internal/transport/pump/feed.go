@@ -42,6 +42,8 @@ type Item struct {
 	AMQP *inbound.AMQP
 	// AddValues derives the context of each delivery. It may be nil.
 	AddValues func(ctx context.Context) context.Context
+	// HeldBack returns a copy of the item that the transport will push when this one is done. It may be nil.
+	HeldBack func() (Item, bool)
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
 	Done func(acked bool)
 }
@@ -144,6 +146,9 @@ func (e *entry) copyIn(ctx context.Context) *message.Message {
 	in.Settlement = e.Settlement
 	in.NoAckDeadline = e.NoAckDeadline
 	in.Origin = e.Origin
+	if !e.feed.hasLanes() {
+		in.Lookahead = e
+	}
 	if e.AMQP != nil {
 		in.SetAMQP(*e.AMQP)
 	}

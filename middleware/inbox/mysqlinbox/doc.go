@@ -37,7 +37,7 @@
 //	MySQL, quiet   6          4
 //
 // A busy inbox has more than ten messages a second, and a pool that is not full. On MariaDB, connections also keep the
-// handler's statements prepared.
+// handler's statements prepared. With an early claim, see [inbox.Config.NoShortcuts], a message waits only for its COMMIT.
 //
 // With the driver's own transactions, a message costs 6 round trips on MariaDB. On MySQL it costs 7, or 5 with autocommit=0
 // and a wait_timeout, see [DSN]. The comment of [inbox.Config.NoShortcuts] says when Sekali uses them, and which statements

@@ -22,6 +22,7 @@ func (c *claimer) mysqlShortcuts() *sqlstore.Shortcuts {
 		Rollback:    func(string) string { return "ROLLBACK" },
 		Reset:       "ROLLBACK",
 		ProvesApart: true,
+		Prime:       savepoint,
 		Restore:     c.restore,
 
 		IgnoresClaimWait: true,
@@ -44,7 +45,9 @@ func (c *claimer) claimInSteps(
 ) (i sqlstore.Inserted, err error) {
 	steps := []string{savepoint}
 	insert := c.insertChained
-	if !sc.Inherited() {
+	if sc.Primed() {
+		steps = nil
+	} else if !sc.Inherited() {
 		steps = c.beginSteps(level)
 		insert = c.insertMySQL
 	}

@@ -74,10 +74,12 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	if err == nil {
 		prepares, err = keepsStatements(ctx, db)
 	}
+	hook := sqldb.PgxPoolHook(db)
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, server)
 	store.idle = server.Idle
 	store.prepares = prepares
+	store.hasPoolHook = hook != ""
 	if err == nil {
 		err = store.Ready(ctx, "pgxinbox")
 	}

@@ -2,6 +2,7 @@ package pgxinbox
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"strconv"
@@ -159,6 +160,13 @@ func (s *session) found(c driver.Claim) (record driver.Record, err error) {
 
 // Handle implements driver.Session.
 func (s *session) Handle() any { return &s.handle }
+
+var _ sqldb.EarlyClaimer = (*session)(nil)
+
+// AllowsEarlyClaim implements sqldb.EarlyClaimer.
+func (s *session) AllowsEarlyClaim() bool {
+	return s.store.shortcuts && !s.store.hasPoolHook && s.level <= sql.LevelReadCommitted
+}
 
 // close makes the handle unusable. It closes a result that the handler left open, and then
 // also the connection: a goroutine that still reads that result must not reach another message's

@@ -37,8 +37,10 @@ type store struct {
 	prepares bool
 	// shortcuts: BEGIN, COMMIT and savepoints travel with other statements.
 	shortcuts bool
-	rules     *join.Rules
-	twoPhase  string // see postgres.Server
+	// hasPoolHook: the pool calls a func of the user with the context of each message.
+	hasPoolHook bool
+	rules       *join.Rules
+	twoPhase    string // see postgres.Server
 }
 
 // Indexes of store.texts.

@@ -58,13 +58,17 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			var reading sync.WaitGroup
 			for _, h := range handlers {
 				hasKeepers := h.call.HasConnection()
-				itemOf := func(msg *message.Message) pump.Item {
+				var itemOf func(msg *message.Message) pump.Item
+				itemOf = func(msg *message.Message) pump.Item {
 					item := b.item(name, h, b.withLane(msg, laneOf), msg)
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
 						behind := inbound.Hosted(msg.Context())
 						item.Origin = behind.AMQP
 						item.Settlement = behind.Settlement
 						letter.NoteProperties(item.Message, item.Origin)
+						if behind.Lookahead != nil && laneOf == nil { // a preview calls no func of the user
+							item.HeldBack = heldBack(behind.Lookahead, itemOf)
+						}
 					} else if hasKeepers {
 						item.Origin = inbound.From(msg.Context()).AMQP
 					}
@@ -85,6 +89,18 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 	sub.DelayStops(port.StoreGrace)
 
 	return sub, nil
+}
+
+// heldBack returns the pump.Item.HeldBack of a message of package sekaliamqp.
+func heldBack(queue inbound.Lookahead, itemOf func(*message.Message) pump.Item) func() (pump.Item, bool) {
+	return func() (pump.Item, bool) {
+		waiting, ok := queue.Waiting()
+		if !ok {
+			return pump.Item{}, false
+		}
+
+		return itemOf(letter.FromPreview(waiting)), true
+	}
 }
 
 // hasOnlyOwnQueues reports whether all handlers use the subscriber of package sekaliamqp.

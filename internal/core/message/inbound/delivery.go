@@ -24,6 +24,8 @@ type Delivery struct {
 	// LockLane is nil unless another process may have a message of the same lane. Call it in the transaction, before
 	// the handler. The messages of a batch share one lock.
 	LockLane func(ctx context.Context) error
+	// Lookahead is nil unless the subscription delivers one message at a time.
+	Lookahead Lookahead
 	// NoAckDeadline says that the broker lets the message stay unacknowledged without limit.
 	NoAckDeadline bool
 	// UUID is the ID of the first delivery, also in a retry or redrive. Only broker.SetDelivery sets it.

@@ -39,12 +39,8 @@
 //
 // Omitting that SAVEPOINT would save a round trip, but a frozen server would then block handlers for their whole Deadline. A
 // savepoint never waits for a lock, so a 5 s timeout on it detects the freeze. The claim's INSERT cannot do that job, because
-// MySQL has no lock timeout for a single statement.
-package sqlstore
-
-// These ways to save further round trips were rejected:
+// MySQL has no lock timeout for a single statement. Beside an early claim, the previous message's COMMIT detects the freeze, so
+// a spare sends the savepoint in advance.
 //
-//   - Sending one message's COMMIT together with the next message's INSERT would make the first message's ack wait for the
-//     second one's lock.
-//   - With COMMIT AND CHAIN on PostgreSQL, now() would be the time of the previous commit, and could go backwards between
-//     messages.
+// PostgreSQL gets no COMMIT AND CHAIN: now() would be the time of the previous commit, and could go backwards between messages.
+package sqlstore

@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"context"
+	"database/sql"
 	"sync"
 	"time"
 
@@ -11,8 +12,24 @@ import (
 // Inherited reports whether the connection comes straight from a commit for which HandsOn was true.
 func (sc *Shortcut) Inherited() bool { return sc.inherited }
 
+// Primed reports whether Claim may leave out Shortcuts.Prime. Only an early claim may: that statement also shows a frozen
+// server, as the commit beside an early claim does.
+func (sc *Shortcut) Primed() bool { return sc.primed && sc.session.isEarly() }
+
+func (s *session) isEarly() bool { return s.handle.Join().Tx().Early }
+
 // HandsOn reports to Shortcuts.Commit that the connection's next statement is a claim, or Shortcuts.Reset.
 func (sc *Shortcut) HandsOn() bool { return sc.handsOn }
+
+var _ sqldb.EarlyClaimer = (*session)(nil)
+
+// AllowsEarlyClaim implements sqldb.EarlyClaimer. A connection is handed on only if no hook must see each message.
+func (s *session) AllowsEarlyClaim() bool {
+	if s.store.d.Enter != nil { // the early claim would wait for its turn, which gains nothing
+		return sqldb.EarlyClaimsForced()
+	}
+	return s.shortcut != nil && s.shortcut.inherited && s.shortcut.level <= sql.LevelReadCommitted
+}
 
 // prepareHandOn decides before COMMIT whether the connection goes to the next message. It prepares Shortcuts.Chained
 // now, because the transaction has the locks which that needs.
@@ -60,7 +77,12 @@ func (s *session) handOn() bool {
 	sc.plain = false
 	sc.reused = sc.reused[:0]
 	sc.handsOn = false
-	s.store.spares.put(sc)
+	sc.primed = false
+	if sc.shortcuts.Prime != "" && s.isEarly() {
+		s.store.spares.primeAndPut(sc)
+	} else {
+		s.store.spares.put(sc)
+	}
 	return true
 }
 

@@ -40,6 +40,7 @@ type Shortcut struct {
 
 	inherited bool              // it was handed on at least once
 	rules     *sqldb.ReuseRules // nil until then
+	primed    bool              // it has sent Shortcuts.Prime since its last commit
 	idleSince time.Time
 
 	// The rest belongs to one transaction.

@@ -36,11 +36,14 @@ type Shortcuts struct {
 	// Reset undoes what Commit leaves on a connection that is handed on. Defaults to "": it leaves nothing.
 	Reset string
 
-	// The next two fields are for a server that takes one statement in each request.
+	// The next three fields are for a server that takes one statement in each request.
 
 	// ProvesApart: Commit sends no proof. The session calls Backend.Prove first, unless all statements were plain and
 	// have succeeded, see replies.
 	ProvesApart bool
+	// Prime is a statement of Claim that needs no message. Between early claims, a spare sends it while it waits, see
+	// Shortcut.Primed. Defaults to "": there is none.
+	Prime string
 	// Restore undoes the settings of Claim before the pool gets the connection. Defaults to "": the other texts do that.
 	Restore string
 

@@ -29,15 +29,15 @@ type spares struct {
 	mu        sync.Mutex
 	list      []*Shortcut // the oldest first
 	sweeping  bool        // true if list has a spare
-	releasing int         // spares on their way to the pool
-	released  sync.Cond
+	underWay  int         // spares on their way to the pool, or to list
+	arrived   sync.Cond
 	lastClaim time.Time
 	busy      bool // claims follow each other within spareWait
 }
 
 func newSpares(db *sql.DB) *spares {
 	s := &spares{db: db, forced: sqldb.HandOnForced(db)}
-	s.released.L = &s.mu
+	s.arrived.L = &s.mu
 	return s
 }
 
@@ -86,6 +86,21 @@ func (s *spares) put(sc *Shortcut) {
 	}
 }
 
+// primeAndPut is put after Shortcuts.Prime. It does not wait for that statement.
+func (s *spares) primeAndPut(sc *Shortcut) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.inBackground(func() {
+		if err := sc.tidy(sc.shortcuts.Prime); err != nil {
+			sc.release()
+			return
+		}
+		sc.primed = true
+		s.put(sc)
+	})
+}
+
 func (s *spares) sweep() {
 	ticker := time.NewTicker(spareCheck)
 	defer ticker.Stop()
@@ -110,7 +125,7 @@ func (s *spares) expire() bool {
 		if time.Since(sc.idleSince) < wait && sc.rules.Allow() {
 			return false
 		}
-		s.release(sc)
+		s.inBackground(sc.release)
 		return true
 	})
 
@@ -135,29 +150,30 @@ func (s *spares) drain() {
 	defer s.mu.Unlock()
 
 	s.releaseAll()
-	for s.releasing > 0 {
-		s.released.Wait()
+	for s.underWay > 0 {
+		s.arrived.Wait()
+		s.releaseAll()
 	}
 }
 
 // releaseAll empties the list. The caller holds mu.
 func (s *spares) releaseAll() {
 	for _, sc := range s.list {
-		s.release(sc)
+		s.inBackground(sc.release)
 	}
 	s.list = nil
 }
 
-// release returns a spare's connection in the background. The caller holds mu.
-func (s *spares) release(sc *Shortcut) {
-	s.releasing++
+// inBackground calls move, which takes a spare to the pool or to the list. The caller holds mu.
+func (s *spares) inBackground(move func()) {
+	s.underWay++
 	go func() {
-		sc.release()
+		move()
 
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.releasing--
-		s.released.Broadcast()
+		s.underWay--
+		s.arrived.Broadcast()
 	}()
 }
 
