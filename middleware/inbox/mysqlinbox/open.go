@@ -147,6 +147,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	}
 	if d.Shortcuts != nil {
 		d.Shortcuts.Eager = m.eager
+		d.Shortcuts.PreparesRepeats = true
 	}
 	if d.Shortcuts != nil && v.on("autocommit") {
 		d.MarkShortcut = cl.markShortcut()

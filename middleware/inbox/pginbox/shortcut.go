@@ -30,6 +30,7 @@ func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *s
 	}
 	if sqldb.Postgres.Direct(ctx, db, "SELECT pg_backend_pid()") {
 		shortcuts.Keep = sqlstore.MostKept
+		shortcuts.PreparesRepeats = true
 	}
 	return shortcuts
 }

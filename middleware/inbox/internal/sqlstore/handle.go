@@ -28,6 +28,8 @@ type handle struct {
 	session *session
 	joined  joined
 
+	repeated map[string]repeatedStmt // by text; see repeated.go
+
 	calls  sync.RWMutex // calls read; close writes, so it waits for them
 	closed bool
 
@@ -61,6 +63,7 @@ func (h *handle) close() {
 	h.unread()
 	h.closeRow()
 	h.results.close()
+	h.closeRepeated()
 	for _, cancel := range h.cancels {
 		cancel()
 	}

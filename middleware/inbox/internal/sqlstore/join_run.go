@@ -112,7 +112,7 @@ func (j *joined) Exec(ctx context.Context, query string, args ...any) (sql.Resul
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.join.Note(query)
-	return j.handle.exec(ctx, nil, query, args)
+	return j.handle.exec(ctx, j.handle.preparedIfRepeated(ctx, query, args), query, args)
 }
 
 // QueryRow implements sqldb.Executor.
@@ -121,7 +121,7 @@ func (j *joined) QueryRow(ctx context.Context, query string, args ...any) sqldb.
 		j.mu.Lock()
 		defer j.mu.Unlock()
 		j.join.Note(query)
-		return j.handle.queryRow(ctx, nil, query, args).Scan(dest...)
+		return j.handle.queryRow(ctx, j.handle.preparedIfRepeated(ctx, query, args), query, args).Scan(dest...)
 	})
 }
 

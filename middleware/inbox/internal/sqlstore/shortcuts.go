@@ -47,6 +47,9 @@ type Shortcuts struct {
 	// Restore undoes the settings of Claim before the pool gets the connection. Defaults to "": the other texts do that.
 	Restore string
 
+	// PreparesRepeats: a transaction of the driver prepares the statements that Sekali repeats in it, see repeated.go.
+	PreparesRepeats bool
+
 	// Keep is the number of prepared statements that a connection may keep. The rest of the fields are needed only then.
 	Keep int
 	// Skips: the driver returns ErrSkip for a statement that it wants prepared, and needs that for no other.
