@@ -35,7 +35,8 @@ type Config struct {
 	// them. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
 	OrderBy func(msg *message.Message) string
 	// StartTimeout limits what Run does for each handler before the first message: connecting, declaring,
-	// registering, but not the wait for prefetched messages on a slow network. Defaults to 30 s.
+	// registering, but not the wait for prefetched messages on a slow network. Each further routing key of a queue
+	// adds a thirtieth. Defaults to 30 s.
 	StartTimeout time.Duration
 	// CloseTimeout limits how long running handlers can take at the end. Run returns about a
 	// second later at the latest, also if a server is silent. Defaults to 25 s, because Kubernetes

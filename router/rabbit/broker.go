@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -96,6 +97,11 @@ func (c *Connection) boundTo(subscription string) []string {
 	}
 
 	return []string{subscription}
+}
+
+// declareTimeout extends the limit for declaring a subscription by the time that its bindings need.
+func (c *Connection) declareTimeout(limit time.Duration, subscription string) time.Duration {
+	return port.BindingTimeout(limit, len(c.boundTo(subscription)))
 }
 
 // newSubscriber gives a topic the Prefetch ReadAhead if Concurrency is not set.

@@ -16,13 +16,19 @@ var otherKind = regexp.MustCompile(`^PRECONDITION_FAILED - inequivalent arg 'typ
 
 // declareExchanges declares the exchanges that a subscription reads, and returns the bindings that its queue needs.
 func (l *link) declareExchanges(ctx context.Context, topics Topics, subscription string) (bindings []wire.Route, err error) {
+	kinds := make(map[string]string) // by exchange, so that each is declared once, however many keys it has
 	for _, topic := range l.owner.boundTo(subscription) {
 		exchange := topics.Exchange(topic)
 		if exchange == "" {
 			continue
 		}
 
-		key, err := l.declareExchange(ctx, topics, topic, true)
+		if _, isDeclared := kinds[exchange]; !isDeclared {
+			if kinds[exchange], err = l.declareExchange(ctx, topics, exchange); err != nil {
+				return nil, err
+			}
+		}
+		key, err := l.owner.adapt(topics, topic, kinds[exchange], topics.BindingKey(topic), true)
 		if err != nil {
 			return nil, err
 		}
@@ -32,38 +38,34 @@ func (l *link) declareExchanges(ctx context.Context, topics Topics, subscription
 	return bindings, nil
 }
 
-// declareExchange declares the exchange of a topic, or accepts the one that exists. It returns the key with which a
-// consumer binds to it.
-func (l *link) declareExchange(ctx context.Context, topics Topics, topic string, consume bool) (key string, err error) {
-	name := topics.Exchange(topic)
-	if consume {
-		key = topics.BindingKey(topic)
-	}
-
-	if topics.ExchangeKind == "" { // the broker would close the connection
+// declareExchange declares an exchange, or accepts the one that exists. It returns the kind of that exchange, or
+// ExchangeKind if the broker does not name another.
+func (l *link) declareExchange(ctx context.Context, topics Topics, name string) (kind string, err error) {
+	wanted := topics.ExchangeKind
+	if wanted == "" { // the broker would close the connection
 		if err = l.findExchange(ctx, name); isCode(err, amqp.NotFound) {
 			err = fmt.Errorf("exchange %q: %w: create it, or set Topics.ExchangeKind to have it declared", name, ErrNoExchange)
 		}
-		return key, err
+		return wanted, err
 	}
 
 	err = l.onIdleChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-		return ch.ExchangeDeclare(name, topics.ExchangeKind, true, false, false, false, nil)
+		return ch.ExchangeDeclare(name, wanted, true, false, false, false, nil)
 	})
 	if err == nil {
-		return key, nil
+		return wanted, nil
 	}
 
 	refusal, _ := errors.AsType[*amqp.Error](err)
 	if (isCode(err, amqp.PreconditionFailed) || isCode(err, amqp.AccessRefused)) && l.findExchange(ctx, name) == nil {
-		switch kind := otherKind.FindStringSubmatch(refusal.Reason); {
-		case kind == nil: // it has other arguments, or another owner
-			return key, nil
-		case kind[1] != "": // or the broker cut off its text
-			return l.owner.adapt(topics, topic, kind[1], key, consume)
+		switch other := otherKind.FindStringSubmatch(refusal.Reason); {
+		case other == nil: // it has other arguments, or another owner
+			return wanted, nil
+		case other[1] != "": // or the broker cut off its text
+			return other[1], nil
 		}
 	}
-	return "", fmt.Errorf("declare exchange %q as %s: %w", name, topics.ExchangeKind, explainDenied(err))
+	return "", fmt.Errorf("declare exchange %q as %s: %w", name, wanted, explainDenied(err))
 }
 
 // Unbind implements port.Unbinder.
@@ -81,8 +83,8 @@ func lookForExchange(ch *amqp.Channel, name string) error {
 	return ch.ExchangeDeclarePassive(name, amqp.ExchangeTopic, true, false, false, false, nil) // only the name counts
 }
 
-// adapt returns the binding key for an exchange of another kind than ExchangeKind. It refuses one that would give a
-// queue other messages than Topics says.
+// adapt returns the binding key for an exchange of some kind. It refuses a kind other than ExchangeKind if that would give
+// a queue other messages than Topics says.
 func (c *Connection) adapt(topics Topics, topic, kind, key string, consume bool) (string, error) {
 	wanted := topics.ExchangeKind
 	wantsAll := wanted == amqp.ExchangeFanout && key == "" || wanted == amqp.ExchangeTopic && key == "#"
@@ -90,6 +92,7 @@ func (c *Connection) adapt(topics Topics, topic, kind, key string, consume bool)
 
 	var fault string
 	switch {
+	case kind == wanted:
 	case kind == amqp.ExchangeFanout:
 		if !wantsAll && c.sharesExchange(topics, topic) {
 			fault = "its queues would get the messages of other topics, too: give each topic its own exchange in Topics.Exchange"

@@ -49,11 +49,13 @@ func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
 // findExchanges returns the exchanges of a subscription, as bindings without keys. It leaves out a missing one, because
 // operators have then bound the queue elsewhere.
 func (l *link) findExchanges(ctx context.Context, topics Topics, subscription string) (found []wire.Route) {
+	asked := make(map[string]bool)
 	for _, topic := range l.owner.boundTo(subscription) {
-		b := wire.Route{Exchange: topics.Exchange(topic)}
-		if b.Exchange != "" && !slices.Contains(found, b) && l.findExchange(ctx, b.Exchange) == nil {
-			found = append(found, b)
+		exchange := topics.Exchange(topic)
+		if exchange != "" && !asked[exchange] && l.findExchange(ctx, exchange) == nil {
+			found = append(found, wire.Route{Exchange: exchange})
 		}
+		asked[exchange] = true
 	}
 
 	return found

@@ -60,7 +60,7 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 		return nil, err
 	}
 
-	ctx, cancel := context.WithTimeout(s.stopping, limit)
+	ctx, cancel := context.WithTimeout(s.stopping, s.owner.conn.declareTimeout(limit, s.topic))
 	defer cancel()
 	if t := s.owner.config.Topology; t != nil {
 		if err := t.declare(ctx, s.owner.conn.consume, s.owner.config.Topics, s.topic); err != nil {

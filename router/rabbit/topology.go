@@ -124,7 +124,10 @@ func (t *Topology) declareTarget(ctx context.Context, l *link, topics Topics, to
 	if topics.Exchange(topic) == "" {
 		return t.declare(ctx, l, topics, topic)
 	}
-	_, err := l.declareExchange(ctx, topics, topic, false)
+	kind, err := l.declareExchange(ctx, topics, topics.Exchange(topic))
+	if err == nil {
+		_, err = l.owner.adapt(topics, topic, kind, "", false)
+	}
 
 	return err
 }

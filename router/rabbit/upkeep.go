@@ -11,6 +11,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // upkeepEvery is how often a link looks for what its consumers need.
@@ -101,7 +102,7 @@ func (u *upkeep) check(conn *amqp.Connection) error {
 
 // repair declares all that a consumer needs, because name was deleted.
 func (u *upkeep) repair(ctx context.Context, n *needs, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
+	ctx, cancel := context.WithTimeout(ctx, port.BindingTimeout(repairTimeout, len(n.bindings)))
 	defer cancel()
 
 	if err := n.declare(ctx); err != nil {

@@ -28,7 +28,7 @@ func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inboxlink.Qu
 
 // Subscribe records the topic of a registered consumer for a recovery. With only, its other topics are stale.
 func (s *Settler) Subscribe(ctx context.Context, consumer, broker, topic string, only bool) error {
-	return s.config.Recovery.Subscribe(ctx, consumer, broker, topic, only)
+	return s.config.Recovery.Subscribe(ctx, consumer, broker, only, topic)
 }
 
 // registerKeyRule lets a consumer on the default rule keep the default that it was registered with: under another one,

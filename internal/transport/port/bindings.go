@@ -1,6 +1,10 @@
 package port
 
-import "context"
+import (
+	"context"
+	"math"
+	"time"
+)
 
 // BindingLocker is the optional interface of a relay's target whose readers bind their topics one after another.
 type BindingLocker interface {
@@ -16,4 +20,11 @@ func TryLockBindings(ctx context.Context, target any) (unlock func(), ok bool) {
 	}
 
 	return func() {}, true
+}
+
+// BindingTimeout returns the limit for declaring a queue with a number of bindings, if one binding has limit. The broker
+// writes each of them to its disk in a request of its own, so each further one adds a thirtieth.
+func BindingTimeout(limit time.Duration, bindings int) time.Duration {
+	extended := float64(limit) * (1 + float64(max(0, bindings-1))/30)
+	return max(limit, time.Duration(min(extended, math.MaxInt64/2)))
 }

@@ -73,12 +73,13 @@ func (e *Engine) reportRegistered(ctx context.Context) error {
 
 // prepareInTime has a StartTimeout of its own, so that a start does not fail for its number of handlers.
 func (e *Engine) prepareInTime(ctx context.Context, c *consumer) error {
+	limit := port.BindingTimeout(e.config.StartTimeout, len(c.Bound))
 	tooSlow := fmt.Errorf("not ready within the StartTimeout of %s", e.config.StartTimeout)
-	limited, cancel := context.WithTimeoutCause(ctx, e.config.StartTimeout, tooSlow)
+	limited, cancel := context.WithTimeoutCause(ctx, limit, tooSlow)
 	defer cancel()
 
 	e.reportDeleted(limited, c)
-	if err := e.declare(ctx, c); err != nil {
+	if err := e.declare(ctx, c, limit); err != nil {
 		return err
 	}
 
@@ -86,7 +87,7 @@ func (e *Engine) prepareInTime(ctx context.Context, c *consumer) error {
 }
 
 // declare creates the queue of a consumer, or looks for it, if the broker can.
-func (e *Engine) declare(ctx context.Context, c *consumer) error {
+func (e *Engine) declare(ctx context.Context, c *consumer, limit time.Duration) error {
 	if binder, ok := broker.As[port.Binder](e.Broker); ok && c.Bound != nil {
 		binder.Bind(c.Topic, c.Bound)
 	}
@@ -100,7 +101,7 @@ func (e *Engine) declare(ctx context.Context, c *consumer) error {
 		noter.NoteSelector(c.queue)
 	}
 
-	limited, cancel := context.WithTimeout(ctx, e.config.StartTimeout)
+	limited, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if err := d.Declare(limited, c.Topic, c.queue); err != nil {
 		return cmp.Or(context.Cause(ctx), err)
@@ -166,11 +167,9 @@ func (e *Engine) declareTopics(ctx context.Context, c *consumer) error {
 		topics = port.TopicsOf(e.Broker, c.Topic)
 	}
 
-	for i, topic := range topics {
-		replacesAll := i == 0 && e.config.Stack.Queue == ""
-		if err := e.link.Subscribe(ctx, c.Name, e.Broker.Name(), topic, replacesAll); err != nil {
-			return err
-		}
+	replacesAll := e.config.Stack.Queue == ""
+	if err := e.link.Subscribe(ctx, c.Name, e.Broker.Name(), replacesAll, topics...); err != nil {
+		return err
 	}
 	e.link.NoteQueueName(c.Name, port.TopicsOf(e.Broker, c.Topic)[0])
 

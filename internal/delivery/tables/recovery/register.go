@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -169,10 +170,10 @@ func followRenames(q *sqldb.Tx, all []inbox.Consumer, name string, first bool) {
 	}
 }
 
-// Subscribe records a topic of a consumer that Register has recorded. With only, its other topics are stale. l may be
-// nil, and topic empty if it is not known yet.
-func (l *Link) Subscribe(ctx context.Context, consumer, broker, topic string, only bool) error {
-	if !l.On() || topic == "" {
+// Subscribe records topics of a consumer that Register has recorded. With only, its other topics are stale. l may be
+// nil, and a topic empty if it is not known yet.
+func (l *Link) Subscribe(ctx context.Context, consumer, broker string, only bool, topics ...string) error {
+	if !l.On() {
 		return nil
 	}
 	found, _ := l.consumers.Load(consumer)
@@ -180,18 +181,28 @@ func (l *Link) Subscribe(ctx context.Context, consumer, broker, topic string, on
 	if !ok {
 		return nil
 	}
-	if _, known := c.topics.Load(topic); known {
+	isNew := func(topic string) bool {
+		_, known := c.topics.Load(topic)
+		return topic != "" && !known
+	}
+	if !slices.ContainsFunc(topics, isNew) {
 		return nil
 	}
 
+	distinct := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return topic == "" })
+	slices.Sort(distinct)
+	distinct = slices.Compact(distinct)
+
 	store, err := l.Store(ctx)
 	if err == nil {
-		err = store.subscribe(ctx, Subscription{Consumer: consumer, Topic: topic, Broker: broker, Owner: l.Owner}, only)
+		err = store.subscribe(ctx, Subscription{Consumer: consumer, Broker: broker, Owner: l.Owner}, distinct, only)
 	}
 	if err != nil {
 		return declareError(c.inbox, err)
 	}
-	c.topics.Store(topic, true)
+	for _, topic := range distinct {
+		c.topics.Store(topic, true)
+	}
 
 	return nil
 }
@@ -207,7 +218,8 @@ func (l *Link) NoteQueueName(consumer, name string) {
 	}
 }
 
-func (s *Store) subscribe(ctx context.Context, sub Subscription, only bool) error {
+// subscribe writes sub once for each topic.
+func (s *Store) subscribe(ctx context.Context, sub Subscription, topics []string, only bool) error {
 	const table, own = "sekali_subscriptions", " WHERE consumer = ? AND topic "
 
 	return s.DB.Write(ctx, func(q *sqldb.Tx) error {
@@ -218,10 +230,14 @@ func (s *Store) subscribe(ctx context.Context, sub Subscription, only bool) erro
 		if only {
 			q.Exec("DELETE FROM "+table+own+"<> ''", sub.Consumer)
 		} else {
-			q.Exec("DELETE FROM "+table+own+"<> '' AND (topic = ? OR broker <> ?)", sub.Consumer, sub.Topic, sub.Broker)
+			q.Exec("DELETE FROM "+table+own+"<> '' AND (topic IN ? OR broker <> ?)", sub.Consumer, topics, sub.Broker)
+		}
+		rows := make([]any, len(topics))
+		for i, topic := range topics {
+			rows[i] = []any{sub.Consumer, topic, "", "", horizon, since}
 		}
 		q.Exec("INSERT INTO "+table+" (consumer, topic, broker, outbox_owner, first_horizon, derives_since) "+
-			"VALUES (?, ?, '', '', ?, ?)", sub.Consumer, sub.Topic, horizon, since)
+			"VALUES ?"+strings.Repeat(", ?", len(rows)-1), rows...)
 		q.Exec("UPDATE "+table+" SET broker = ?, outbox_owner = ? WHERE consumer = ?", sub.Broker, sub.Owner, sub.Consumer)
 
 		return nil

@@ -18,3 +18,12 @@ func TestManyHandlersStartOnADistantDatabase(t *testing.T) {
 	s.must(s.app.Ready())
 	s.message()
 }
+
+func TestManyRoutingKeysStartOnABusyBroker(t *testing.T) {
+	t.Parallel()
+	s := newBoundService(t)
+	s.startTimeout = 8 * time.Second
+	s.bindTime = 50 * time.Millisecond
+
+	s.start(200) // their bindings take longer than the StartTimeout
+}
