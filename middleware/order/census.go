@@ -43,7 +43,8 @@ func (c *consumer) mayHold(ctx context.Context) (bool, error) {
 				}, "SELECT "+q.Text("consumer")+" FROM "+c.held+" GROUP BY consumer")
 			})
 		}
-		s.until = now.Add(min(max(censusEvery, 50*time.Since(now)), sweepLease))
+		s.at = now.Add(s.check.Rest(censusEvery) - censusEvery) // earlier, if another poller has asked
+		s.until = s.at.Add(min(max(censusEvery, 50*time.Since(now)), sweepLease))
 	}
 
 	return s.err != nil || s.holding[c.Consumer] || c.lastHeld.Load() >= s.at.UnixNano(), nil

@@ -209,10 +209,15 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 		return 0, err
 	}
 	r.follow(state) // a relay that stands by needs it for its drain
-	leads, err := r.renew(begun, state.AndSameServer())
+	leaseAge := renewAfter
+	isIdle := time.Since(r.table.busyAt) > leaseTime && len(r.routes.parked) == 0
+	if isIdle {
+		leaseAge = idleRenewAfter
+	}
+	leads, err := r.renew(begun, leaseAge, state.AndSameServer())
 	if err != nil || !leads {
 		r.restart()
-		return standbyPoll, err
+		return r.check.Rest(standbyPoll), err
 	}
 	if r.isNewTerm {
 		r.isNewTerm = false
@@ -233,6 +238,9 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	case err != nil:
 		return 0, fmt.Errorf("read messages: %w", err)
 	case r.routes.findAt.IsZero(): // after a restart, the page might overtake parked rows
+		r.table.lookEverywhere()
+		return 0, nil
+	case len(page) > 0 && isIdle && time.Since(r.renewed) >= renewAfter: // the next step renews the lease first
 		r.table.lookEverywhere()
 		return 0, nil
 	case len(page) == 0 && hasMoreParked:

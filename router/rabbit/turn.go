@@ -163,8 +163,11 @@ func (k *keyLanes) holdTurn(t *heldTurn, ch *amqp.Channel) {
 	defer t.Report(nil)
 
 	open := whileOpen(context.Background(), ch)
+	var renewAt time.Time
 	for open.Err() == nil {
-		t.keepFor(turnLease, turnLease/4)
+		if now := time.Now(); !now.Before(renewAt) && t.keepFor(turnLease, turnLease/4) {
+			renewAt = now.Add(turnLease / 2)
+		}
 		if q, err := k.count(open); q.Consumers > 1 {
 			t.Report(errSecondConsumer)
 		} else if err == nil {
@@ -174,12 +177,14 @@ func (k *keyLanes) holdTurn(t *heldTurn, ch *amqp.Channel) {
 	}
 }
 
-// keepFor ignores a failure: the lease then runs out, and the broker's count protects the queue. A stop does not
+// keepFor reports whether it has kept the lease. If that runs out, the broker's count protects the queue. A stop does not
 // interrupt it, or a late renewal could undo the release.
-func (t *heldTurn) keepFor(d, limit time.Duration) {
+func (t *heldTurn) keepFor(d, limit time.Duration) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	_, _ = t.Keep(ctx, t.holder, d)
+	has, _ := t.Keep(ctx, t.holder, d)
+
+	return has
 }
 
 func (t *heldTurn) release() {

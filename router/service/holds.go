@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -128,12 +129,14 @@ func (a *App) openLanes(work *jobs.Runner, routes []route) {
 	}
 
 	var budget backoff.Budget
+	var check sqldb.IdleCheck
 	work.Repeat(jobs.Job{Kind: kind, Heartbeats: a.heartbeats(), Step: func(ctx context.Context) jobs.Result {
 		if !budget.Allows() {
 			return jobs.Result{Inconclusive: true}
 		}
 		defer budget.Spend(time.Now())
 
-		return jobs.Result{Err: table.OpenLanes(ctx, a.queuesOf(routes))}
+		err := table.OpenLanes(ctx, &check, a.queuesOf(routes))
+		return jobs.Result{Err: err, Wait: check.Rest(kind.Every)}
 	}})
 }

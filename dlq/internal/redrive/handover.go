@@ -82,7 +82,7 @@ func (s *server) step(ctx context.Context) jobs.Result {
 	}
 	s.failed = err != nil
 
-	return jobs.Result{Err: err}
+	return jobs.Result{Err: err, Wait: s.check.Rest(jobs.Redrives.Every)}
 }
 
 // take is Runner.take. The error is also ErrBusy for a run that was begun on the original of a copied database.

@@ -48,16 +48,16 @@ func (db *DB) atReadCommitted(statement string) string {
 //
 // After an error the result is false. Pollers ask through an IdleCheck, which reports a server that does not answer.
 func (db *DB) Confirms(ctx context.Context, condition string) bool {
-	holds, _ := db.confirms(ctx, condition)
+	holds, _ := db.confirms(ctx, condition, waitsForLocks)
 	return holds
 }
 
-func (db *DB) confirms(ctx context.Context, condition string) (bool, error) {
+func (db *DB) confirms(ctx context.Context, condition string, locks lockPolicy) (bool, error) {
 	var rows int64
 	condition = db.words.Replace(condition)
 	err := db.alone(ctx, ReplyTimeout, func(ctx context.Context, conn *Conn) error {
 		if db.Dialect == Postgres { // only Exec is one request in all modes of pgx
-			res, err := conn.ExecContext(ctx, db.atReadCommitted("SELECT 1 WHERE "+condition))
+			res, err := conn.ExecContext(ctx, db.atReadCommitted(locks.selectWord(db.Dialect)+"1 WHERE "+condition))
 			if err == nil {
 				rows, err = res.RowsAffected()
 			}
@@ -69,7 +69,7 @@ func (db *DB) confirms(ctx context.Context, condition string) (bool, error) {
 			autocommit = "@@autocommit"
 		}
 		var ended bool
-		err := conn.QueryRowContext(ctx, "SELECT ("+condition+") IS TRUE, "+autocommit).Scan(&rows, &ended)
+		err := conn.QueryRowContext(ctx, locks.selectWord(db.Dialect)+"("+condition+") IS TRUE, "+autocommit).Scan(&rows, &ended)
 		if err == nil && !ended { // the answer may be from an old snapshot
 			rows = 0
 			_, err = conn.ExecContext(ctx, "COMMIT")

@@ -80,7 +80,7 @@ func (b *Broker) startPolling() (stop func()) {
 				if b.poll(ctx, &pace) {
 					ticker.Reset(pollAfterWork)
 				} else {
-					ticker.Reset(pollEvery)
+					ticker.Reset(pace.check.Rest(pollEvery))
 				}
 			case <-ctx.Done():
 				return
@@ -98,6 +98,7 @@ func (b *Broker) startPolling() (stop func()) {
 type pollPace struct {
 	probeAt time.Time
 	budget  backoff.Budget // for the polls that find nothing due
+	check   sqldb.IdleCheck
 }
 
 // poll wakes the readers of the queues that have due rows, and reports whether there are any.
@@ -117,7 +118,7 @@ func (b *Broker) poll(ctx context.Context, p *pollPace) (anyDue bool) {
 	for i, u := range watched {
 		all[i] = u.Queue
 	}
-	work, err := queued.FindWork(ctx, b.db, all, probes)
+	work, err := queued.FindWork(ctx, b.db, &p.check, all, probes)
 	if err != nil {
 		if ctx.Err() == nil {
 			b.fail(watched[0], err) // always the same queue, so that an outage is logged once

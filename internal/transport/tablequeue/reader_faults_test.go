@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
@@ -144,12 +145,12 @@ func TestOpenLanesEndsAHoldOrFails(t *testing.T) {
 		r.store("a1")
 		recovering := true
 		testkit.Must(t, r.Prepare(t.Context(), queue, tablequeue.Consumer{Recovering: func(context.Context) bool { return recovering }}))
-		testkit.Must(t, r.OpenLanes(t.Context(), []string{queue}))
+		testkit.Must(t, r.OpenLanes(t.Context(), new(sqldb.IdleCheck), []string{queue}))
 		r.wantBehind("a1")
 
 		recovering = false
 		r.fault.Arm()
-		if r.OpenLanes(t.Context(), []string{queue}) == nil {
+		if r.OpenLanes(t.Context(), new(sqldb.IdleCheck), []string{queue}) == nil {
 			r.wantBehind()
 		}
 	})

@@ -50,14 +50,14 @@ func (u Queue) Hold(ctx context.Context, lane string, letterID int64, dead *mess
 }
 
 // Holding reports which of some queues have holds. If none has, that takes one round trip.
-func Holding(ctx context.Context, db *sqldb.DB, queues []Queue) ([]bool, error) {
+func Holding(ctx context.Context, db *sqldb.DB, check *sqldb.IdleCheck, queues []Queue) ([]bool, error) {
 	found := make([]bool, len(queues))
 	all := make([]question, len(queues))
 	for i, u := range queues {
 		all[i] = question{"(SELECT id" + u.holds() + " ORDER BY due_at, id LIMIT 1) IS NOT NULL", &found[i]}
 	}
 
-	return found, ask(ctx, db, all)
+	return found, ask(ctx, db, check, all)
 }
 
 // holds continues a SELECT of the queue's holds, and ends inside its condition.

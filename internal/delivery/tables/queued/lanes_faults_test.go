@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -116,9 +117,9 @@ func TestAFailedLookupIsNoEmptyAnswer(t *testing.T) {
 			check("Lanes", len(lanes) == 2, err)
 			due, err := u.Ready(ctx)
 			check("Ready", due == 1, err)
-			work, err := queued.FindWork(ctx, u.db, queues, true)
+			work, err := queued.FindWork(ctx, u.db, new(sqldb.IdleCheck), queues, true)
 			check("FindWork", slices.Contains(work, queued.Work{Due: true}), err)
-			holding, err := queued.Holding(ctx, u.db, queues)
+			holding, err := queued.Holding(ctx, u.db, new(sqldb.IdleCheck), queues)
 			check("Holding", slices.Contains(holding, true), err)
 			empty, err := queued.Empty(ctx, u.db, queues)
 			check("Empty", slices.Contains(empty, false), err)

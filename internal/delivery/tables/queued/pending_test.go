@@ -169,7 +169,7 @@ func TestPendingRowsWithoutAFrontRowAreRepaired(t *testing.T) {
 			return nil
 		}))
 
-		work, err := queued.FindWork(t.Context(), l.db, []queued.Queue{l.Queue}, true)
+		work, err := queued.FindWork(t.Context(), l.db, new(sqldb.IdleCheck), []queued.Queue{l.Queue}, true)
 		if err != nil || !work[0].Blocked {
 			t.Fatalf("the poll finds %+v, %v", work, err)
 		}

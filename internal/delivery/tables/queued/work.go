@@ -19,19 +19,22 @@ type Work struct {
 	Blocked bool
 }
 
-// FindWork returns the Work of each queue. It looks for blocked lanes only if asked to. Idle queues take one round trip
-// together.
-func FindWork(ctx context.Context, db *sqldb.DB, queues []Queue, blockedToo bool) ([]Work, error) {
+// FindWork returns the Work of each queue. Idle queues take one round trip together, and another one if it is asked to look
+// for blocked lanes, too.
+func FindWork(ctx context.Context, db *sqldb.DB, check *sqldb.IdleCheck, queues []Queue, blockedToo bool) ([]Work, error) {
 	work := make([]Work, len(queues))
-	var all []question
+	var due, blocked []question
 	for i, u := range queues {
-		all = append(all, question{u.hasDue(), &work[i].Due})
+		due = append(due, question{u.hasDue(), &work[i].Due})
 		if blockedToo {
-			all = append(all, question{u.hasBlocked(), &work[i].Blocked})
+			blocked = append(blocked, question{u.hasBlocked(), &work[i].Blocked})
 		}
 	}
+	if err := ask(ctx, db, check, due); err != nil {
+		return nil, err
+	}
 
-	return work, ask(ctx, db, all)
+	return work, ask(ctx, db, new(sqldb.IdleCheck), blocked)
 }
 
 // Empty reports which of some queues have no rows.
@@ -41,7 +44,7 @@ func Empty(ctx context.Context, db *sqldb.DB, queues []Queue) ([]bool, error) {
 	for i, u := range queues {
 		all[i] = question{"(SELECT id" + u.rows(byDue) + " ORDER BY due_at LIMIT 1) IS NOT NULL", &hasRows[i]}
 	}
-	if err := ask(ctx, db, all); err != nil {
+	if err := ask(ctx, db, new(sqldb.IdleCheck), all); err != nil {
 		return nil, err
 	}
 
@@ -60,7 +63,7 @@ type question struct {
 }
 
 // ask takes one round trip if no condition holds.
-func ask(ctx context.Context, db *sqldb.DB, all []question) error {
+func ask(ctx context.Context, db *sqldb.DB, check *sqldb.IdleCheck, all []question) error {
 	for some := range slices.Chunk(all, polledConditions) {
 		var conditions []string
 		var targets []any
@@ -68,7 +71,7 @@ func ask(ctx context.Context, db *sqldb.DB, all []question) error {
 			conditions = append(conditions, q.condition)
 			targets = append(targets, q.holds)
 		}
-		if db.Confirms(ctx, "NOT ("+strings.Join(conditions, " OR ")+")") {
+		if none, _ := check.ConfirmsPatiently(ctx, db, "NOT ("+strings.Join(conditions, " OR ")+")"); none {
 			continue
 		}
 

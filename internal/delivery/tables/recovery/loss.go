@@ -32,6 +32,7 @@ type LossWatch struct {
 	mu      sqldb.Mutex // one check at a time
 	checked time.Time   // before the last check that succeeded
 	missed  time.Time   // after the last check that missed a claim
+	idle    sqldb.IdleCheck
 }
 
 // WatchLosses begins to sample the commits of a service. It returns nil in a test kit, and on SQLite, which has no
@@ -76,7 +77,7 @@ func (w *LossWatch) missedSince(ctx context.Context, since time.Time) (bool, err
 
 		switch {
 		case err == nil:
-			w.checked = began
+			w.checked = began.Add(w.idle.Rest(lossCheckEvery) - lossCheckEvery) // earlier, if another poller has asked
 		case errors.Is(err, errUnconfirmed):
 			return false, err
 		default: // handlers and the relay report an outage
@@ -91,7 +92,7 @@ func (w *LossWatch) missedSince(ctx context.Context, since time.Time) (bool, err
 func (w *LossWatch) check(ctx context.Context, sample []txn.Commit) ([]txn.Commit, error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	if w.db.Confirms(ctx, w.allExist(sample)) {
+	if exist, _ := w.idle.ConfirmsPatiently(ctx, w.db, w.allExist(sample)); exist {
 		return sample, nil
 	}
 

@@ -30,6 +30,7 @@ func (w *LossWatch) allExist(sample []txn.Commit) string {
 		keys = slices.Compact(keys) // a forgotten key can be committed again
 		conditions = append(conditions, fmt.Sprintf("(%s) = %d", w.countClaims(consumer, keys), len(keys)))
 	}
+	slices.Sort(conditions) // one sample has one text
 
 	return strings.Join(conditions, " AND ")
 }

@@ -88,6 +88,7 @@ func (l *Link) CheckCommits(ctx context.Context) error {
 	if w := l.losses.Load(); w != nil {
 		w.mu.Lock()
 		w.checked = time.Time{}
+		w.idle = sqldb.IdleCheck{} // it may have an earlier answer
 		w.mu.Unlock()
 	}
 

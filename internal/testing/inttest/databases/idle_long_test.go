@@ -3,12 +3,14 @@
 package databases
 
 import (
+	"context"
 	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // TestIdleOnBrokers reports its figures with -v. It mostly waits, so give it a -parallel of 4.
@@ -32,6 +34,25 @@ func TestIdleOnBrokers(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// A queue with lanes has a lease of its own. Load can only lower the count.
+func TestAnIdleQueueWithLanesWritesLittle(t *testing.T) {
+	t.Parallel()
+	const mostWrites = 50
+	r, counts := countedRoute(t)
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: new(testkit.Log).Logger()}
+	app, err := service.Open(t.Context(), r.database(t), testkit.NewVirtualHost(t), config)
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, app.Close()) })
+
+	handle := func(context.Context, int) error { return nil }
+	service.Handle(app, service.Topic[int]{Name: "orders"}, handle, service.Options{Lane: "header:order"})
+	testkit.Serve(t, app)
+
+	if _, writes := counts.inAnIdleMinute(t); writes > mostWrites {
+		t.Errorf("want at most %d writes", mostWrites)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -55,6 +56,41 @@ func routes(t *testing.T, driver string) (first, second route) {
 	}
 
 	return through(), through()
+}
+
+// transactionCounts counts the transactions of a route, and the ones among them that write.
+type transactionCounts struct{ all, writes atomic.Int64 }
+
+// countedRoute returns a route of lib/pq to a new database.
+func countedRoute(t *testing.T) (route, *transactionCounts) {
+	source := testinbox.NewSource(t, "postgres")
+	server := address.FindStringSubmatch(source)[1]
+
+	counts := new(transactionCounts)
+	proxy := faultproxy.NewIntercepting(t, server, faultproxy.Postgres, func(r faultproxy.Request) faultproxy.Decision {
+		if r.Name == "BEGIN" || !strings.HasPrefix(r.Text, "BEGIN") { // the text begins with the transaction's first statement
+			counts.all.Add(1)
+		}
+		if r.Durable {
+			counts.writes.Add(1)
+		}
+		return faultproxy.Decision{}
+	})
+
+	return route{proxy, "pq", strings.Replace(source, server, proxy.Addr(), 1)}, counts
+}
+
+func (c *transactionCounts) inAnIdleMinute(t *testing.T) (all, writes int64) {
+	time.Sleep(inbox.ReportEvery + settling)
+	c.all.Store(0)
+	c.writes.Store(0)
+	time.Sleep(time.Minute)
+
+	all = c.all.Load()
+	writes = c.writes.Load()
+	t.Logf("%d transactions in a minute, of which %d write", all, writes)
+
+	return all, writes
 }
 
 func (r route) database(t *testing.T) inbox.Database {

@@ -53,6 +53,23 @@ func TestIdleServiceIsQuietAndNoticesWork(t *testing.T) {
 	}
 }
 
+// The README's program has handled a message, so it also checks for lost commits.
+func TestAnIdleServiceSharesItsPolls(t *testing.T) {
+	t.Parallel()
+	const mostTransactions, mostWrites = 219, 36
+	r, counts := countedRoute(t)
+
+	synctest.Test(t, func(t *testing.T) {
+		s := newIdleService("shop", service.InProcess, 0)
+		s.publish(t, s.start(t, r))
+
+		transactions, writes := counts.inAnIdleMinute(t)
+		if transactions > mostTransactions || writes > mostWrites {
+			t.Errorf("want at most %d and %d", mostTransactions, mostWrites)
+		}
+	})
+}
+
 func recordRestore(t *testing.T, app *service.App, phase recovery.Phase) {
 	store, err := outboxlink.Of(app.Outbox()).Recovery.Store(t.Context())
 	testkit.Must(t, err)
