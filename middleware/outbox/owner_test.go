@@ -64,8 +64,9 @@ func TestOwnerSurvivesSettingAside(t *testing.T) {
 	operator := newRig(t, "sqlite")
 	shop := operator.ownedBy("shop")
 	shop.write("late", "a")
-	shop.relay(shop.target)
+	stop := shop.relay(shop.target)
 	shop.empty()
+	stop() // or it could send the message by itself, as soon as the queue exists
 
 	if n, err := operator.ownedBy("billing").outbox.CountAside(t.Context()); n != 0 || err != nil {
 		t.Errorf("another owner counts %d, %v", n, err)
@@ -73,6 +74,7 @@ func TestOwnerSurvivesSettingAside(t *testing.T) {
 
 	shop.queue("late")
 	testkit.Must(t, operator.outbox.Retry(t.Context(), note, 1))
+	shop.relay(shop.target)
 	same(t, "sent", bodies(shop.receive("late", 1)), []string{"a"})
 }
 

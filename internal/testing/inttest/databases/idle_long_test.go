@@ -30,7 +30,7 @@ func TestIdleOnBrokers(t *testing.T) {
 					leader, standby := routes(t, driver)
 					s.start(t, leader)
 					s.start(t, standby)
-					checkRates(t, leader, standby)
+					checkRates(t, leader, standby, mostTripsIfSlow)
 				})
 			}
 		})

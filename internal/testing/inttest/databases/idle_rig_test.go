@@ -27,8 +27,8 @@ import (
 )
 
 const (
-	// mostTrips in a second are allowed to an idle instance.
-	mostTrips = 11
+	// An idle instance may make so many round trips a second. Its pollers share no statements while the database is slow.
+	mostTrips, mostTripsIfSlow = 8, 11
 	// settling is how long a relay takes to slow down.
 	settling = 5 * time.Second
 )
@@ -174,15 +174,15 @@ func (s idleService) publish(t *testing.T, app *service.App) time.Duration {
 }
 
 // checkRates counts the round trips of a leader and a standby. Load only lowers them, or swaps the roles at the start.
-func checkRates(t *testing.T, leader, standby route) {
+func checkRates(t *testing.T, leader, standby route, limit float64) {
 	time.Sleep(inbox.ReportEvery + settling) // the first heartbeat after a message records that its consumer works
 	began, before := time.Now(), []int64{leader.RoundTrips(), standby.RoundTrips()}
 	time.Sleep(time.Minute) // the periods of the background work divide it
 
 	for i, r := range []route{leader, standby} {
 		role, rate := []string{"leader", "standby"}[i], float64(r.RoundTrips()-before[i])/time.Since(began).Seconds()
-		if t.Logf("%s: %.1f round trips/s", role, rate); rate > mostTrips {
-			t.Errorf("the idle %s makes more than %d round trips a second", role, mostTrips)
+		if t.Logf("%s: %.1f round trips/s", role, rate); rate > limit {
+			t.Errorf("the idle %s makes more than %g round trips a second", role, limit)
 		}
 	}
 }

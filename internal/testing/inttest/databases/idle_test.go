@@ -28,7 +28,7 @@ func TestIdleServiceIsQuietAndNoticesWork(t *testing.T) {
 				apps := []*service.App{s.start(t, first), s.start(t, second)}
 				recordRestore(t, apps[0], recovery.Done) // its row stays forever
 				s.publish(t, apps[0])                    // its claim is checked for an hour
-				checkRates(t, first, second)
+				checkRates(t, first, second, mostTrips)
 
 				for _, app := range apps {
 					before := app.Outbox().Sent()
