@@ -197,7 +197,7 @@ func (f *Feed) next() *entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	for len(f.ready) > 0 && f.freePlaces() > 0 {
+	for len(f.ready) > 0 && !f.ready[0].reserved && f.freePlaces() > 0 {
 		e := f.ready[0]
 		f.ready[0] = nil
 		f.ready = f.ready[1:]

@@ -155,17 +155,22 @@ func TestEachFollowerIsStoredOrDeliveredOnceAndInOrder(t *testing.T) {
 				c.OrderBy = func(msg *message.Message) string { return msg.UUID[:1] }
 			}
 
+			followersOf := pump.FollowersOf
+			if seed%4 < 2 {
+				followersOf = pump.FollowersInAllLanes
+			}
+
 			var mu sync.Mutex
 			taken := 0
 			s, done := start(t, c, lanes, func(msg *message.Message) {
-				followers := pump.FollowersOf(msg, 5)
+				followers := followersOf(msg, 5)
 				<-time.After(time.Second)
 
 				mu.Lock()
 				defer mu.Unlock()
 				stored := random.IntN(len(followers.Messages) + 1)
-				d, _ := broker.DeliveryOf(msg.Context())
 				for _, m := range append([]*message.Message{msg}, followers.Messages[:stored]...) {
+					d, _ := broker.DeliveryOf(m.Context())
 					if m.UUID != left[d.Lane][0] {
 						t.Errorf("seed %d: got %s, and lane %s has %v left", seed, m.UUID, d.Lane, left[d.Lane])
 					}

@@ -72,7 +72,7 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 	}
 
 	followers := pump.FollowersOf(msg, min(room, limit)-1)
-	rows := u.rowsOf(row, followers.Messages)
+	rows := u.rowsOf(row, followers.Messages, func(_ *message.Message, r queued.Row) bool { return r.LaneID() == lane })
 
 	// If a shutdown interrupted the commit, the messages could be both stored and delivered again.
 	lasting, cancel := linger.Context(ctx, lastWrite)
@@ -95,9 +95,8 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 }
 
 // rowsOf returns the row of a message, and the rows of as many followers as can be stored with it.
-func (u *queue) rowsOf(first queued.Row, followers []*message.Message) []queued.Row {
+func (u *queue) rowsOf(first queued.Row, followers []*message.Message, belongs func(*message.Message, queued.Row) bool) []queued.Row {
 	rows := []queued.Row{first}
-	lane := rows[0].LaneID()
 
 	size := 0
 	for _, msg := range followers {
@@ -106,7 +105,7 @@ func (u *queue) rowsOf(first queued.Row, followers []*message.Message) []queued.
 			break
 		}
 		size += queued.SizeOf(row)
-		if size > storeBytes || row.LaneID() != lane {
+		if size > storeBytes || !belongs(msg, row) {
 			break
 		}
 		rows = append(rows, row)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -148,6 +149,7 @@ type partition struct {
 	acked  uuidList
 
 	soleReader  bool
+	returned    bool   // the messages have the flag NeedsStoring
 	lanePadding string // makes each lane longer
 }
 
@@ -160,11 +162,15 @@ func (p *partition) Subscriber(c broker.SubscriberConfig) (message.Subscriber, e
 		return func() {
 			for _, uuid := range p.uuids {
 				d := broker.Delivery{Broker: memorybroker.Name, Queue: queue, Route: topic, Lane: uuid[:1] + p.lanePadding, Stopping: feed.Stopping}
-				feed.Push(pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Window: p.window, Done: func(acked bool) {
+				item := pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Window: p.window, Done: func(acked bool) {
 					if acked {
 						p.acked.add(uuid)
 					}
-				}})
+				}}
+				if p.returned {
+					item.Origin = &inbound.AMQP{NeedsStoring: true, Until: feed.Stopping, Keeper: struct{ inbound.Keeper }{}}
+				}
+				feed.Push(item)
 			}
 			<-feed.Stopping.Done()
 		}, nil

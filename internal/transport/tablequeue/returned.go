@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/delivery/letter"
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -55,23 +56,32 @@ func (b *Broker) SetConsumer(queue string, consumer inbound.Consumer) {
 	transport.SetConsumer(queue, consumer)
 }
 
-// storeReturned stores a message that has the flag NeedsStoring, together with the later ones of its lane.
+// storeReturned stores a message that has the flag NeedsStoring, together with the next such messages of all lanes.
 func (m *merger) storeReturned(ctx context.Context, msg *message.Message) error {
 	u := m.lanes
 	row, _ := u.rowOf(msg) // waiting for the codec would leave the message to the delivery limit
 
-	var followers pump.Followers
-	oneLoop := m.config.Concurrency <= 1
-	if row.Lane != "" && !oneLoop { // in a loop, followers would pass the messages of other lanes
-		followers = pump.FollowersOf(msg, m.storeLimit-1)
+	followers := pump.FollowersInAllLanes(msg, m.storeLimit-1)
+	rows := u.rowsOf(row, followers.Messages, func(follower *message.Message, _ queued.Row) bool {
+		return letter.ReturnsOf(follower.Context()).NeedsStoring
+	})
+
+	isSoleLoop := m.config.Concurrency <= 1 && inbound.From(msg.Context()).Kept().SoleConsumer
+	for i := range rows {
+		if rows[i].Lane == "" && isSoleLoop {
+			rows[i].Lane = loopLane
+		}
 	}
-	if row.Lane == "" && oneLoop && inbound.From(msg.Context()).Kept().SoleConsumer {
-		row.Lane = loopLane
-	}
-	if row.Lane != "" {
-		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
-	}
-	rows := u.rowsOf(row, followers.Messages)
+	// A follower is settled only when the cache knows its lane, also after an error, because the commit may have succeeded.
+	stored := 0
+	defer func() {
+		for _, r := range rows {
+			if r.Lane != "" {
+				u.lanes.add(r.LaneID())
+			}
+		}
+		followers.Settle(stored)
+	}()
 
 	defer u.signal()
 	u.returned.beginStore()
@@ -81,10 +91,9 @@ func (m *merger) storeReturned(ctx context.Context, msg *message.Message) error 
 	defer cancel()
 	u.writes.Add(int64(len(rows)))
 	if err := u.withTypes().PutReturned(lasting, rows...); err != nil {
-		followers.Settle(0)
 		return err
 	}
-	followers.Settle(len(rows) - 1)
+	stored = len(rows) - 1
 
 	return nil
 }

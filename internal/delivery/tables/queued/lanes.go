@@ -45,13 +45,14 @@ func (u Queue) front(lane LaneID) string {
 	return "SELECT id" + u.inLane("0", lane.literal()) + " LIMIT 1"
 }
 
-// occupied returns the lanes among the given ones that have rows.
+// occupied returns the lanes among the given ones that have rows, in the order of their front rows' IDs. A holder locks them
+// in that order, too.
 func (u Queue) occupied(q *sqldb.Tx, lanes []LaneID) []LaneID {
 	if len(lanes) == 0 {
 		return nil
 	}
 
-	return sqldb.Column[LaneID](q, "SELECT lane"+u.frontsOf(lanes, "lane"))
+	return sqldb.Column[LaneID](q, "SELECT lane"+u.frontsOf(lanes, "id, lane")+" ORDER BY id")
 }
 
 // frontsOf continues a SELECT of the front rows of some lanes, and ends inside its condition. columns lists all that

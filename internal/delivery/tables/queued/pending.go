@@ -118,7 +118,7 @@ func (u Queue) putPending(q *sqldb.Tx, row Row, wait time.Duration) {
 	own := row.pending()
 	youngest := front.Since
 	for _, other := range u.standingAside(q, lane) {
-		if other.key == wire.StoredKey(row.Key) && len(u.withoutCopiesOf(q, other.id, metadataOf(q, other.id), []Row{row})) == 0 {
+		if other.key == wire.StoredKey(row.Key) && u.copyTest(q, other.id, metadataOf(q, other.id))(row) {
 			return
 		}
 		youngest = times.Later(youngest, other.Since)

@@ -121,7 +121,7 @@ func (u Queue) PutBehind(ctx context.Context, rows ...Row) (stored bool, err err
 // putBehind adds rows to the lane of a locked front row. They pass that row if it is pending.
 func (u Queue) putBehind(q *sqldb.Tx, front int64, rows []Row) {
 	metadata := metadataOf(q, front)
-	others := u.withoutCopiesOf(q, front, metadata, rows)
+	others := slices.DeleteFunc(slices.Clone(rows), u.copyTest(q, front, metadata))
 	u.insert(q, others, behindFront)
 
 	if len(others) > 0 && readPending(front, metadata).Waits() {
@@ -134,11 +134,11 @@ func metadataOf(q *sqldb.Tx, id int64) (metadata string) {
 	return metadata
 }
 
-// withoutCopiesOf leaves out the rows that have the key, the type and the payload of a stored row.
-func (u Queue) withoutCopiesOf(q *sqldb.Tx, id int64, metadata string, rows []Row) []Row {
+// copyTest returns a function that reports whether a row has the key, the type and the payload of a stored row.
+func (u Queue) copyTest(q *sqldb.Tx, id int64, metadata string) func(Row) bool {
 	front, stored := outboxrow.Message("", "", metadata, nil)
 
-	return slices.DeleteFunc(slices.Clone(rows), func(r Row) bool {
+	return func(r Row) bool {
 		sameKey := r.Key != "" && stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
 		front.Payload = r.Message.Payload // for a type in the body; the stored payload is compared below
 		if !sameKey || !bytes.Equal(u.typesOf(front), u.typesOf(r.Message)) {
@@ -147,7 +147,7 @@ func (u Queue) withoutCopiesOf(q *sqldb.Tx, id int64, metadata string, rows []Ro
 
 		payload, found := Payload(q, id)
 		return found && bytes.Equal(payload, r.Message.Payload)
-	})
+	}
 }
 
 // write runs the transaction that inserts rows, and gives its error a broker.Result.
@@ -184,8 +184,12 @@ func (u Queue) takesOtherRows(ctx context.Context) bool {
 
 // insert adds rows with rising IDs. place has the values of behind and due_at, and placeArgs its arguments.
 func (u Queue) insert(q *sqldb.Tx, rows []Row, place string, placeArgs ...any) {
+	u.insertAt(q, rows, slices.Repeat([]string{place}, len(rows)), placeArgs...)
+}
+
+// insertAt is insert with a place for each row.
+func (u Queue) insertAt(q *sqldb.Tx, rows []Row, places []string, placeArgs ...any) {
 	const columns = inserted + ", may_probe, owner_part, holder"
-	values := "?, ?, ?, ?, " + place + ", ?, ?, ?, ?, now(), ?, ?, ?"
 
 	argsOf := func(r Row, inParts *split) []any {
 		brokerName := u.broker
@@ -199,13 +203,13 @@ func (u Queue) insert(q *sqldb.Tx, rows []Row, place string, placeArgs ...any) {
 
 	for len(rows) > 0 {
 		n := max(1, fitting(rows, insertBytes))
-		lists := slices.Repeat([]string{"(" + values + ")"}, n)
-		statement := "INSERT INTO " + Table + " (" + columns + ") VALUES " + strings.Join(lists, ", ")
-
+		var lists []string
 		var args []any
-		for _, r := range rows[:n] {
+		for i, r := range rows[:n] {
+			lists = append(lists, "(?, ?, ?, ?, "+places[i]+", ?, ?, ?, ?, now(), ?, ?, ?)")
 			args = append(args, argsOf(r, nil)...)
 		}
+		statement := "INSERT INTO " + Table + " (" + columns + ") VALUES " + strings.Join(lists, ", ")
 
 		payload := rows[0].Message.Payload // a payload that may need parts shares no INSERT
 		if q.MustSplit(payload, args) {
@@ -216,6 +220,7 @@ func (u Queue) insert(q *sqldb.Tx, rows []Row, place string, placeArgs ...any) {
 			q.Exec(statement, args...)
 		}
 		rows = rows[n:]
+		places = places[n:]
 	}
 }
 

@@ -21,24 +21,42 @@ import (
 // noOne is the holder of a row that is abandoned from its beginning, or that was released before its redelivery had ended.
 const noOne = "no one"
 
-// PutReturned adds returned messages of one lane to its end, or adds one message that has no lane. As in PutBehind, a copy
-// of the retry in front counts as stored.
+// PutReturned adds returned messages to the ends of their lanes, in the given order. As in PutBehind, a copy of the retry in
+// front counts as stored.
 func (u Queue) PutReturned(ctx context.Context, rows ...Row) error {
-	rows = slices.Clone(rows)
-	for i := range rows {
-		rows[i].holder = noOne
-	}
-
 	return u.db.Write(ctx, func(q *sqldb.Tx) error {
-		if lane := rows[0].LaneID(); lane != "" {
-			if front := u.lockFront(q, lane); front != 0 {
-				u.putBehind(q, front, rows)
-				return nil
+		added := slices.Clone(rows)
+		hasFront := make(map[LaneID]bool)
+		var pending []LaneID // whose front rows the new rows pass
+		for _, lane := range u.occupied(q, lanesOf(rows)) {
+			front := u.lockFront(q, lane)
+			if front == 0 {
+				continue
+			}
+			hasFront[lane] = true
+
+			metadata := metadataOf(q, front)
+			isCopy := u.copyTest(q, front, metadata)
+			added = slices.DeleteFunc(added, func(r Row) bool { return r.LaneID() == lane && isCopy(r) })
+			if readPending(front, metadata).Waits() {
+				pending = append(pending, lane)
 			}
 		}
 
-		u.insert(q, rows[:1], inFrontNow)
-		u.insert(q, rows[1:], behindFront)
+		places := make([]string, len(added))
+		for i, r := range added {
+			added[i].holder = noOne
+			places[i] = inFrontNow
+			if hasFront[r.LaneID()] {
+				places[i] = behindFront
+			}
+			hasFront[r.LaneID()] = r.Lane != ""
+		}
+		u.insertAt(q, added, places)
+
+		for _, lane := range pending {
+			u.advanceRound(q, lane, endRound)
+		}
 
 		return nil
 	})

@@ -14,8 +14,8 @@ func TestReturnedMessagesJoinTheEndOfTheirLane(t *testing.T) {
 	eachFault(t, func(t *testing.T, u *faultyQueue) {
 		u.add("a1")
 		testkit.Must(t, u.PutReturned(t.Context(), rows("a2", "a3")...))
-		_, _ = u.wantAllOrNothing("a1 (a2) (a3) b1@no one (b2)", func() error {
-			return u.PutReturned(t.Context(), rows("b1", "b2")...)
+		_, _ = u.wantAllOrNothing("a1 (a2) (a3) (a4) b1@no one (b2) c1@no one", func() error {
+			return u.PutReturned(t.Context(), rows("b1", "a4", "c1", "b2")...)
 		})
 	})
 }
@@ -32,9 +32,9 @@ func TestReturnedMessagesOfAllLanesStayAbandonedAndInOrderThroughARelease(t *tes
 		if hasAbandoned, err := orders.CheckRoom(ctx); hasAbandoned || err != nil {
 			t.Fatalf("the empty queue has abandoned rows: %t, %v", hasAbandoned, err)
 		}
-		want := []string{"a1", "a2", "b1", "c1", "b2", "a3"}
-		for _, row := range rows(want...) {
-			testkit.Must(t, orders.PutReturned(ctx, row))
+		want := []string{"a1", "a2", "b1", "c1", "b2", "a3", "d1", "c2", "d2"}
+		for some := range slices.Chunk(rows(want...), 4) {
+			testkit.Must(t, orders.PutReturned(ctx, some...))
 		}
 
 		one := queued.Demand{Pages: 1, NextRows: 10, NextBytes: 1 << 20, OneLoop: true}
