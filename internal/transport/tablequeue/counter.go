@@ -3,7 +3,6 @@ package tablequeue
 import (
 	"context"
 	"sync/atomic"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/delivery/tables/queued"
 )
@@ -11,23 +10,28 @@ import (
 const (
 	// fewRows is the size below which each count is current.
 	fewRows = 1000
-	// A BehindCounter reads about so many index entries a second in the long run: busyRate while this process writes to
-	// the queue, and idleRate while only other processes can change the count.
-	busyRate = 10_000
-	idleRate = 100
+	// One call of BehindCounter.Count goes on for about so many index entries: busyStep after this process has written to
+	// the queue, and idleStep while only other processes can change the count.
+	busyStep = 200_000
+	idleStep = 2000
 )
 
-// BehindCounter repeatedly counts the rows behind the fronts of a queue's lanes. The table has no bound, so it repeats a
-// large count less often: a million rows every 100 seconds, or every three hours in an idle process. It is not safe for
-// concurrent use.
+// BehindCounter repeatedly counts the rows behind the fronts of a queue's lanes. The table has no bound, so a large count
+// takes several calls, each of which reads a fixed number of rows. With a call every 20 seconds, a million rows take 100
+// seconds, or three hours in an idle process. It is not safe for concurrent use.
 type BehindCounter struct {
-	count  func(ctx context.Context, limit int64) (int64, error)
+	count  func(ctx context.Context, after queued.BehindCursor, limit int64) (int64, queued.BehindCursor, error)
 	writes *atomic.Int64 // see queue.writes
 
-	// These fields describe the last full count.
-	rows           int64
-	seenWrites     int64
-	busyAt, idleAt time.Time // when it is repeated
+	complete countPass // the last pass that has reached the end
+	current  countPass
+}
+
+// countPass is one count of all rows.
+type countPass struct {
+	rows   int64
+	writes int64 // BehindCounter.writes at its beginning
+	cursor queued.BehindCursor
 }
 
 // BehindCounter returns a new counter for a queue.
@@ -39,41 +43,41 @@ func (b *Broker) BehindCounter(queue string) *BehindCounter {
 
 // Count is current if there are few rows, so the end of a backlog shows at once. After an error, it returns the latest count.
 func (c *BehindCounter) Count(ctx context.Context) int64 {
-	first, err := c.count(ctx, fewRows)
+	first, _, err := c.count(ctx, queued.BehindCursor{}, fewRows)
 	switch {
 	case err != nil:
 	case first < fewRows:
 		c.Reset()
-		c.rows = first
-	case c.isStale():
-		c.countAll(ctx)
+		c.complete.rows = first
+	default:
+		c.step(ctx)
 	}
 
-	return c.rows
+	return max(first, c.complete.rows, c.current.rows)
 }
 
-func (c *BehindCounter) isStale() bool {
-	if c.writes.Load() != c.seenWrites {
-		return !time.Now().Before(c.busyAt)
+// step continues the current pass. After an error, the next call tries again.
+func (c *BehindCounter) step(ctx context.Context) {
+	writes := c.writes.Load()
+	if c.current.rows == 0 {
+		c.current.writes = writes
 	}
 
-	return !time.Now().Before(c.idleAt)
-}
-
-func (c *BehindCounter) countAll(ctx context.Context) {
-	c.seenWrites = c.writes.Load()
-	all, err := c.count(ctx, 0)
-	if err != nil { // it may have timed out
-		c.rows = max(c.rows, fewRows)
-		c.busyAt = time.Now().Add(5 * time.Minute)
-		c.idleAt = c.busyAt
-
+	limit := int64(idleStep)
+	if c.complete.rows < fewRows || writes != c.complete.writes {
+		limit = busyStep
+	}
+	n, last, err := c.count(ctx, c.current.cursor, limit+1) // one more shows whether the pass ends
+	if err != nil {
 		return
 	}
 
-	c.rows = all
-	c.busyAt = time.Now().Add(time.Duration(all/busyRate) * time.Second)
-	c.idleAt = time.Now().Add(time.Duration(all/idleRate) * time.Second)
+	c.current.rows += n
+	c.current.cursor = last
+	if n <= limit {
+		c.complete = c.current
+		c.current = countPass{}
+	}
 }
 
 // Reset is Count for a queue that is known to be empty.

@@ -30,17 +30,36 @@ func (u Queue) behindByName() string {
 	return " FROM " + u.db.Schema + Table + " WHERE topic = '" + u.topic + "' AND behind = 1"
 }
 
-// CountBehind counts the rows behind fronts in the queues of this name. It stops at limit, unless that is 0.
-func (u Queue) CountBehind(ctx context.Context, limit int64) (n int64, err error) {
+// BehindCursor is a place among the rows behind fronts. The zero value is before the first of them.
+type BehindCursor struct {
+	lane LaneID
+	id   int64
+}
+
+// CountBehind counts at most limit rows behind fronts in the queues of this name. It begins after a cursor, and returns
+// the cursor of the last row that it has counted.
+func (u Queue) CountBehind(ctx context.Context, after BehindCursor, limit int64) (n int64, last BehindCursor, err error) {
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
-		if limit == 0 {
-			q.One([]any{&n}, "SELECT count(*)"+u.behindByName())
-		} else {
-			q.One([]any{&n}, "SELECT count(*) FROM (SELECT id"+u.behindByName()+" ORDER BY lane LIMIT ?) AS found", limit)
+		countRange := func(orderedRange string, args ...any) {
+			var found int64
+			q.One([]any{&found, &last.lane, &last.id}, "SELECT sum(count(*)) OVER (), lane, max(id) FROM (SELECT lane, id FROM "+
+				u.table(byLane)+" WHERE topic = '"+u.topic+"' AND behind = 1 AND "+orderedRange+" LIMIT ?) AS found "+
+				"GROUP BY lane ORDER BY lane DESC LIMIT 1", append(args, limit-n)...)
+			n += found
 		}
+
+		q.PreferIndexes()
+		if q.Dialect == sqldb.Postgres { // only there does a comparison of rows begin within a lane
+			countRange("(lane, id) > (?, ?) ORDER BY lane, id", after.lane, after.id)
+			return
+		}
+		if after.lane != "" {
+			countRange("lane = ? AND id > ? ORDER BY id", after.lane, after.id)
+		}
+		countRange("lane > ? ORDER BY lane, id", after.lane)
 	})
 
-	return n, err
+	return n, last, err
 }
 
 // MostBlocked returns the lanes with the most rows behind, the largest first. sharesName says that the table has a queue

@@ -36,9 +36,13 @@ func TestRowsAreCountedByTheirPlaceInTheLane(t *testing.T) {
 		fill(orders, "aaabb")
 		fill(queued.NewQueue(db, "artemis", "refunds"), "aa")
 
-		for limit, want := range map[int64]int64{0: 4, 2: 2, 9: 4} {
-			if n, err := orders.CountBehind(t.Context(), limit); n != want || err != nil {
-				t.Errorf("with the limit %d, counted %d, %v", limit, n, err)
+		for limit, steps := range map[int64][]int64{1: {1, 1, 1, 1, 0}, 2: {2, 2, 0}, 3: {3, 1, 0}, 9: {4, 0}} {
+			var after queued.BehindCursor
+			for _, want := range steps {
+				var n int64
+				if n, after, err = orders.CountBehind(t.Context(), after, limit); n != want || err != nil {
+					t.Errorf("with the limit %d, counted %d of the steps %v: %v", limit, n, steps, err)
+				}
 			}
 		}
 

@@ -77,3 +77,40 @@ func TestHeldLanesAreNotReadUntilALetterChanges(t *testing.T) {
 		})
 	}
 }
+
+func TestEachStepOfACountReadsTheSameBehindOneDeadLetter(t *testing.T) {
+	const step = 2000
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			dearestStep := func(rows int) (most counts) {
+				h := newHeldLanes(t, driver, 1)
+				h.exec("DROP TABLE numbers")
+				h.addNumbers(rows)
+				h.exec("INSERT INTO sekali_queued (broker, topic, lane, lane_name, event_id, uuid, metadata, payload, created_at, behind) " +
+					"SELECT 'kafka', 'stock', md5('1'), '1', '', '', '', '', now(), 1 FROM numbers")
+				h.analyseTables("sekali_queued")
+
+				var cursor queued.BehindCursor
+				for range rows / step {
+					after := cursor
+					cost := lowest(2, func() counts {
+						return h.measure(func() {
+							n, last, err := h.queue.CountBehind(t.Context(), after, step)
+							if n != step || err != nil {
+								t.Fatalf("counted %d rows: %v", n, err)
+							}
+							cursor = last
+						})
+					})
+					most = counts{max(most.trips, cost.trips), max(most.reads, cost.reads)}
+				}
+
+				return most
+			}
+
+			growsAtMost(t, "a step", flat, dearestStep(step), dearestStep(10*step))
+		})
+	}
+}
