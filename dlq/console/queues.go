@@ -267,7 +267,7 @@ func (s *snapshot) newRow(q queues.Queue, problems []problem.Problem) queueRow {
 
 		// A problem of its whole service only takes the colour from a row, unless the service stands still.
 		level := otherProblem
-		ownsBadge := p.Area == problem.InConsumer && (health.Names(p, q) || p.Kind == problem.KindStalled && q.State == dlq.Runs)
+		ownsBadge := p.Area == problem.InConsumer && (health.Names(p, q) || p.Kind == problem.KindStalled && q.Stalled)
 		if ownsBadge {
 			level = urgencyOf(p)
 		}

@@ -34,8 +34,9 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 			return nil, system.Unknown{Kind: system.PartInbox, Name: name, Err: err}
 		}
 		if slices.ContainsFunc(consumers, func(c dlq.Status) bool {
-			own := wire.ParseQueueID(c.Queue).Name
-			return c.Inbox == name && c.Queue == s.RegistryName(own) && (own == diedIn || diedIn == "" &&
+			id := wire.ParseQueueID(c.Queue)
+			own := id.Name
+			return c.Inbox == name && id == s.QueueID(own) && (own == diedIn || diedIn == "" &&
 				(slices.Contains(topologies[c.Consumer].DeadLetterQueues, source) || ownedBy(source, own)))
 		}) {
 			homes = append(homes, cmp.Or(s.Aliases[name], name))

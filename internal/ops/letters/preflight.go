@@ -214,7 +214,8 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 			t.direct = one.VirtualHost != "" && one.VirtualHost != wire.Application
 		}
 
-		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.RegistryName(queue) }); i >= 0 {
+		isTarget := func(q dlq.Status) bool { return wire.ParseQueueID(q.Queue) == s.QueueID(queue) }
+		if i := slices.IndexFunc(states, isTarget); i >= 0 {
 			t.status, t.Depth = states[i], states[i].Broker
 		} else if broker != nil {
 			if n, err := port.Count(ctx, broker, queue); err == nil { // publishing needs no permission on the queue

@@ -68,14 +68,14 @@ func (s *System) VirtualHost() string {
 	return s.Host
 }
 
-// RegistryName returns the name of one of the broker's queues in the registry of consumers.
-func (s *System) RegistryName(queue string) string {
+// QueueID identifies one of the broker's queues.
+func (s *System) QueueID(queue string) wire.QueueID {
 	host := s.VirtualHost()
 	if host == "" || host == port.Unnamed {
-		return queue
+		return wire.ParseQueueID(queue)
 	}
 
-	return wire.QueueName(host, queue)
+	return wire.QueueOn(host, queue)
 }
 
 // Empty returns the test by which a collector knows that it is done with a queue.
