@@ -57,12 +57,17 @@ func (s Shop) place(ctx context.Context, o Order) error {
 }
 
 func (s Shop) pay(ctx context.Context, o Order) error {
-	err := s.app.DB().QueryRowContext(ctx, "UPDATE orders SET state = 'paid' WHERE id = $1 RETURNING id", o.ID).Scan(&o.ID)
+	const update = "UPDATE orders SET state = CASE state WHEN 'open' THEN 'paid' ELSE state END WHERE id = $1 RETURNING state"
+	var state string
+	err := s.app.DB().QueryRowContext(ctx, update, o.ID).Scan(&state)
 	if errors.Is(err, sql.ErrNoRows) {
 		return service.NotYet(errors.New("the order is not placed"), time.Minute)
 	}
 	if err != nil {
 		return err
+	}
+	if state != "paid" {
+		return service.Permanent(errors.New("the order is " + state))
 	}
 	if _, err := s.app.Cancel(ctx, "pay-"+o.ID); err != nil {
 		return err

@@ -39,12 +39,14 @@ func TestShop(t *testing.T) {
 	shop.Deliver(t, servicetest.Send(paid, Order{"o-1"}), servicetest.Send(placed, Order{"o-1"}))
 	shop.Deliver(t, servicetest.Send(placed, Order{"o-2"}))
 	shop.Deliver(t, servicetest.Send(paid, Order{"o-3"})) // its order never comes
+	shop.Deliver(t, servicetest.Send(placed, Order{"o-4"}))
 	shop.Deliver(t, servicetest.Elapse(4*time.Hour))
+	shop.Deliver(t, servicetest.Send(paid, Order{"o-4"})) // too late
 
 	var got string
 	err := shop.DB().QueryRowContext(t.Context(),
 		"SELECT string_agg(concat_ws(' ', id, state, label), ', ' ORDER BY id) FROM orders").Scan(&got)
-	if want := "o-1 paid L-1, o-2 expired, o-3 cancelled"; err != nil || got != want {
+	if want := "o-1 paid L-1, o-2 expired, o-3 cancelled, o-4 cancelled"; err != nil || got != want {
 		t.Errorf("orders: %q, %v; want %q", got, err, want)
 	}
 }

@@ -40,12 +40,11 @@ func (a *app) inboxCheck() *cobra.Command {
 		Short: "Check databases and tables, and with --amqp the queues",
 		Long: `Checks whether each inbox can do what it promises: that the database answers, has
 the right tables, keys and collations, and loses no commit in a crash. With --amqp,
-it also checks the queue of each consumer, its dead letter queue and its retry
-queues. A service needs only the first. With --management, it checks their limits
-and policies, too.
+it also checks the queue of each consumer, and any dead letter or retry queues that
+an earlier release uses. With --management, it checks their limits and policies, too.
 
 Run it as the service's database user. It then checks the schema's version and the
-privileges as the service's start does. A program that is wired by hand needs only
+privileges as the service's start does. A program without package service needs only
 some tables. So once such a program has run on the database, tables that this user
 may not write at all are only a remark.
 
@@ -195,7 +194,7 @@ func (k *checker) parts(ctx context.Context, o *databases.Inbox) {
 		k.found("fault", "inbox", o.Name, source.Sentence(o.Source.Explain(err)))
 		return
 	}
-	k.found("remark", "inbox", o.Name, advice.Textf("enough for a program that is wired by hand, but package service "+
+	k.found("remark", "inbox", o.Name, advice.Textf("enough for a program without package service, but a service "+
 		"would not start: %s", source.Sentence(refusal)))
 }
 
