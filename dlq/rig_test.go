@@ -246,6 +246,12 @@ func (r *rig) judge(id int64) dlq.Judgement {
 	r.Helper()
 	js, err := r.letters.Judge(r.Context(), r.get(id))
 	r.must(err)
+
+	// A count reads only a part of each letter.
+	if n := r.count(dlq.Filter{IDs: []int64{id}, Verdicts: []dlq.Verdict{js[0].Verdict}}); n != 1 {
+		r.Errorf("a count by the verdict %q leaves out letter %d", js[0].Verdict, id)
+	}
+
 	return js[0]
 }
 

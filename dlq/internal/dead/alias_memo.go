@@ -67,10 +67,10 @@ func (d *Death) Memoize(c *Registered) []byte {
 	return fmt.Append(memo, pair.Source, pair.AliasSource, pair.Last, pair.Shared)
 }
 
-// KeySource has the few columns on which the keys of a letter depend, apart from its body. Reading whole letters again, and
-// decoding their headers, would take half of the time of a verdict.
+// KeySource has the columns on which the keys of a letter depend, apart from its body. Decoding the headers of each letter
+// would take half of the time of a verdict.
 type KeySource struct {
-	Letter   *Letter // only its ID, Size, VirtualHost, amqp and BodyPrint
+	Letter   *Letter // without its message
 	Envelope []byte  // without the prefix for a body in parts
 	Memo     []byte
 }
@@ -113,7 +113,8 @@ func (s KeySource) memoizedPair(rule inbox.Key) (_ *keyalias.Keys, ok bool) {
 // memoDigest covers the rule and all that a view shows to it.
 func (s KeySource) memoDigest(rule inbox.Key) []byte {
 	l := s.Letter
-	inputs := fmt.Appendf(nil, "%d %q %t %q %x ", memoVersion, rule.String(), l.stored.AMQP, l.VirtualHost, l.stored.BodyPrint)
+	inputs := make([]byte, 0, 128+len(s.Envelope))
+	inputs = fmt.Appendf(inputs, "%d %q %t %q %x ", memoVersion, rule.String(), l.stored.AMQP, l.VirtualHost, l.stored.BodyPrint)
 	sum := sha256.Sum256(append(inputs, s.Envelope...))
 
 	return sum[:16]

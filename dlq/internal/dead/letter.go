@@ -94,6 +94,8 @@ type Stored struct {
 	AMQP      bool      // the message came from AMQP, with typed headers
 	SentKey   string    // key that the last run gave it; "" if it kept its own
 	SentAt    time.Time // when SentKey was made, by the clock of the consumer's database
+
+	Keys *KeySource // nil unless the letter was read only for its verdict
 }
 
 // StoredOf gives the parts of package dlq these columns. A method or an exported field would be public.

@@ -44,6 +44,19 @@ func Each(ctx context.Context, l *store.Table, f Filter, o Order) iter.Seq2[*dea
 
 // Pages yields what f chooses in parts, without regard to its limit.
 func Pages(ctx context.Context, l *store.Table, f Filter, o Order) iter.Seq2[[]*dead.Letter, error] {
+	return pagesOf(ctx, l, f, o, Needs(f))
+}
+
+// sifted is Pages for a caller that only counts. The letters may lack what store.ForVerdict leaves out.
+func sifted(ctx context.Context, l *store.Table, f Filter) iter.Seq2[[]*dead.Letter, error] {
+	if len(f.Headers) > 0 {
+		return Pages(ctx, l, f, OldestFirst)
+	}
+
+	return pagesOf(ctx, l, f, OldestFirst, store.ForVerdict)
+}
+
+func pagesOf(ctx context.Context, l *store.Table, f Filter, o Order, part store.Part) iter.Seq2[[]*dead.Letter, error] {
 	return func(yield func([]*dead.Letter, error) bool) {
 		if err := f.check(); err != nil {
 			yield(nil, err)
@@ -57,7 +70,7 @@ func Pages(ctx context.Context, l *store.Table, f Filter, o Order) iter.Seq2[[]*
 		sieve, sieveArgs := HeaderSieve(l.DB.Dialect, f.Headers)
 		statement := where + sieve + next + " LIMIT " + strconv.Itoa(store.PageSize)
 		for {
-			page, err := l.Page(ctx, Needs(f), statement, slices.Concat(args, sieveArgs, []any{last}))
+			page, err := l.Page(ctx, part, statement, slices.Concat(args, sieveArgs, []any{last}))
 			full := len(page) == store.PageSize
 			if full {
 				last = page[store.PageSize-1].ID
@@ -109,7 +122,7 @@ func Get(ctx context.Context, l *store.Table, id int64) (_ *dead.Letter, err err
 func Count(ctx context.Context, l *store.Table, f Filter) (n int64, err error) {
 	defer store.Explainf(&err, "count letters")
 	if len(f.Headers)+len(f.Verdicts) > 0 {
-		for page, err := range Pages(ctx, l, f, OldestFirst) {
+		for page, err := range sifted(ctx, l, f) {
 			if err != nil {
 				return 0, err
 			}

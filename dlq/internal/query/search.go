@@ -56,9 +56,15 @@ func Search(ctx context.Context, l *store.Table, q Query) (p SearchPage, err err
 
 		s.addToPage(found)
 		if s.page.Next == 0 || s.missing() == 0 || s.late() {
-			return s.page, nil
+			break
 		}
 	}
+
+	if len(q.Filter.Verdicts) > 0 && len(s.page.Letters) > 0 { // they were read only for their verdicts
+		s.page.Letters, err = l.Page(ctx, store.WithoutMessage, " WHERE id IN ?"+s.orderBy(), []any{store.IDs(s.page.Letters)})
+	}
+
+	return s.page, err
 }
 
 func checkQuery(q Query) error {
@@ -139,7 +145,12 @@ func (s *search) step(q *store.Tx) []*dead.Letter {
 		return nil
 	}
 
-	return q.Letters(store.WithoutMessage, " WHERE id IN ?"+s.orderBy(), ids)
+	part := store.WithoutMessage
+	if len(s.query.Filter.Verdicts) > 0 {
+		part = store.ForVerdict
+	}
+
+	return q.Letters(part, " WHERE id IN ?"+s.orderBy(), ids)
 }
 
 // window returns the range of IDs for a step. It bounds the work for a condition without an index.

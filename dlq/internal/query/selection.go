@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/internal/dead"
 	"github.com/sekali-mq/sekali/dlq/internal/store"
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -71,20 +72,27 @@ type tally struct {
 	ids                  []int64 // see Selection.IDs
 }
 
+func (t *tally) add(l *dead.Letter, listsID bool) {
+	t.count++
+	t.lastID = l.ID
+	t.idSum += l.ID
+	t.lastChange = times.Later(t.lastChange, l.ChangedAt)
+	if listsID {
+		t.ids = append(t.ids, l.ID)
+	}
+}
+
 func tallyOf(ctx context.Context, l *store.Table, f Filter) (t tally, err error) {
 	if len(f.Headers)+len(f.Verdicts) > 0 { // the database cannot check these
-		for letter, err := range Each(ctx, l, f, OldestFirst) {
+		for page, err := range sifted(ctx, l, f) {
 			if err != nil {
 				return tally{}, err
 			}
-			t.count++
-			t.lastID = letter.ID
-			t.idSum += letter.ID
-			if letter.ChangedAt.After(t.lastChange) {
-				t.lastChange = letter.ChangedAt
-			}
-			if len(f.Verdicts) > 0 {
-				t.ids = append(t.ids, letter.ID)
+			for _, letter := range page {
+				t.add(letter, len(f.Verdicts) > 0)
+				if t.count == int64(f.Limit) {
+					return t, nil
+				}
 			}
 		}
 		return t, nil

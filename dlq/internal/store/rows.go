@@ -14,53 +14,106 @@ import (
 // Part of a letter that is read.
 type Part uint8
 
-// Each part includes the one before it.
+// The parts.
 const (
 	WithoutMessage Part = iota
-	WithHeaders
-	WithBody
+	WithHeaders         // adds the message without its body
+	WithBody            // adds the whole message
+	// ForVerdict is for sifting many letters by their verdicts. It leaves out what only describes a letter to an operator,
+	// such as its kind and its counters, and adds Stored.Keys.
+	ForVerdict
 )
 
-// messageColumns are the one that WithHeaders adds, and the one that WithBody adds to it.
-var messageColumns = []string{"envelope", "body"}
+// letterRow receives the columns of one letter after the other.
+type letterRow struct {
+	letter               dead.Letter
+	now                  time.Time
+	envelope, body, memo []byte
+}
+
+// columns returns the columns of a part, and where each of them goes.
+func (r *letterRow) columns(q *Tx, p Part) (list string, into []any) {
+	var names []string
+	add := func(name string, target any) {
+		if at, isTime := target.(*time.Time); isTime {
+			name = q.Time(name)
+			target = sqldb.Micros{Into: at}
+		}
+		names = append(names, name)
+		into = append(into, target)
+	}
+
+	l := &r.letter
+	stored := dead.StoredOf(l)
+	for _, f := range []Field{
+		{"id", &l.ID}, {"state", (*string)(&l.State)}, {"queue", &l.Queue}, {"virtual_host", &l.VirtualHost}, {"source", &l.Source},
+		{"consumer_name", &l.Consumer}, {"message_key", &l.Key}, {"no_key", &l.NoKey}, {"fingerprint", &l.Fingerprint},
+		{"guessed", &l.FingerprintGuessed}, {"reason", (*string)(&l.Reason)}, {"error_text", &l.Error}, {"size", &l.Size},
+		{"body_print", &stored.BodyPrint}, {"amqp", &stored.AMQP}, {"sent_key", &stored.SentKey}, {"sent_at", &stored.SentAt},
+		{"claimed_at", &l.ClaimedAt}, {"collected_at", &l.CollectedAt}, {"changed_at", &l.ChangedAt},
+	} {
+		add(f.column, f.value)
+	}
+
+	if p == ForVerdict {
+		add("key_memo", &r.memo)
+	} else {
+		for _, f := range []Field{
+			{"kind", &l.Kind}, {"shape", &l.Shape}, {"attempts", &l.Attempts}, {"seen", &l.Seen}, {"redrives", &l.Redrives},
+			{"run_id", &l.Run}, {"copy_of", &l.CopyOf}, {"merged_into", &l.MergedInto},
+			{"first_failure", &l.FirstFailure}, {"died_at", &l.DiedAt}, {"now()", &r.now},
+		} {
+			add(f.column, f.value)
+		}
+	}
+	if p != WithoutMessage {
+		add("envelope", &r.envelope)
+	}
+	if p == WithBody {
+		add("body", &r.body)
+	}
+
+	return strings.Join(names, ", "), into
+}
 
 // Letters reads letters. where is the rest of the SELECT.
 func (q *Tx) Letters(p Part, where string, args ...any) (letters []*dead.Letter) {
-	columns := []string{"id, state, queue, virtual_host, source, consumer_name, message_key, no_key, fingerprint, guessed, reason, error_text, kind, shape, attempts, " +
-		"seen, redrives, run_id, copy_of, merged_into, size, body_print, amqp, sent_key"}
-	for _, column := range []string{"sent_at", "first_failure", "died_at", "claimed_at", "collected_at", "changed_at", "now()"} {
-		columns = append(columns, q.Time(column))
-	}
-	columns = append(columns, messageColumns[:p]...)
+	var row letterRow
+	var withoutSecrets string // the last such error, which the next letters often have, too
+	columns, into := row.columns(q, p)
 	envelopes := make(map[*dead.Letter][]byte) // of the letters whose bodies were read
 	q.Each(func(scan func(...any)) {
-		l := &dead.Letter{}
-		var now time.Time
-		var envelope, body []byte
-		into := []any{
-			&l.ID, &l.State, &l.Queue, &l.VirtualHost, &l.Source, &l.Consumer, &l.Key, &l.NoKey, &l.Fingerprint, &l.FingerprintGuessed, &l.Reason, &l.Error, &l.Kind, &l.Shape, &l.Attempts,
-			&l.Seen, &l.Redrives, &l.Run, &l.CopyOf, &l.MergedInto, &l.Size, &dead.StoredOf(l).BodyPrint, &dead.StoredOf(l).AMQP, &dead.StoredOf(l).SentKey,
-			sqldb.Micros{Into: &dead.StoredOf(l).SentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
+		scan(into...)
+		l := new(row.letter)
+		stored := dead.StoredOf(l)
+		stored.BodyPrint = UnmarkedPrint(stored.BodyPrint)
+		if l.Error != withoutSecrets {
+			l.Error, l.Shape = dead.Masked(l.Error, l.Shape, l.Key)
 		}
-		message := []any{&envelope, &body}
-		scan(append(into, message[:p]...)...)
-		dead.StoredOf(l).BodyPrint = UnmarkedPrint(dead.StoredOf(l).BodyPrint)
-		l.Error, l.Shape = dead.Masked(l.Error, l.Shape, l.Key)
-		l.Age = max(0, now.Sub(dead.Died(l)))
+		if l.Error == row.letter.Error {
+			withoutSecrets = l.Error
+		}
+		l.Age = max(0, row.now.Sub(dead.Died(l)))
 		letters = append(letters, l)
-		if p == WithoutMessage || q.Err != nil {
+
+		if p == ForVerdict {
+			stored.Keys = &dead.KeySource{Letter: l, Memo: row.memo}
+			stored.Keys.Envelope, _, _ = dead.CutSplit(row.envelope)
+		}
+		if p == WithoutMessage || p == ForVerdict || q.Err != nil {
 			return
 		}
-		if l.Message, q.Err = dead.Decode(envelope); q.Err != nil {
+
+		if l.Message, q.Err = dead.Decode(row.envelope); q.Err != nil {
 			q.Err = fmt.Errorf("letter %d: %w", l.ID, q.Err)
 			return
 		}
-		l.Message.Body = body
+		l.Message.Body = row.body
 		dead.ReadEarlierErrors(l)
 		if p == WithBody {
-			envelopes[l] = envelope
+			envelopes[l] = row.envelope
 		}
-	}, "SELECT "+strings.Join(columns, ", ")+" FROM sekali_dead_letters"+where, args...)
+	}, "SELECT "+columns+" FROM sekali_dead_letters"+where, args...)
 
 	for l, envelope := range envelopes {
 		l.Message.Body = q.WholeBody(l.ID, envelope, l.Message.Body)

@@ -59,23 +59,26 @@ func judgeAliases(ctx context.Context, l *store.Table, judges map[int64]aliasJud
 }
 
 // ReadPairs visits the letters whose messages have a pair of keys. It loads a body only if the key rule asks for it, and
-// the letter has no memo.
+// the letter has no memo. Either all letters have Stored.Keys, or none.
 func ReadPairs(
 	ctx context.Context, l *store.Table, letters []*dead.Letter, ruleOf func(id int64) inbox.Key, visit func(int64, *keyalias.Keys) error,
 ) error {
 	var needBody []*dead.Letter
 	for some := range slices.Chunk(letters, store.CompareLetters) {
-		var sources []dead.KeySource
-		if err := l.Read(ctx, func(q *store.Tx) { sources = keySources(q, some) }); err != nil {
-			return err
+		if dead.StoredOf(some[0]).Keys == nil {
+			var err error
+			if some, err = l.Page(ctx, store.ForVerdict, " WHERE id IN ?", []any{store.IDs(some)}); err != nil {
+				return err
+			}
 		}
 
-		for _, source := range sources {
-			pair, needsBody, err := source.Pair(ruleOf(source.Letter.ID))
+		for _, one := range some {
+			source := dead.StoredOf(one).Keys
+			pair, needsBody, err := source.Pair(ruleOf(one.ID))
 			if needsBody {
-				needBody = append(needBody, source.Letter)
+				needBody = append(needBody, &dead.Letter{ID: one.ID, Size: one.Size}) // there may be very many
 			} else if pair != nil {
-				err = visit(source.Letter.ID, pair)
+				err = visit(one.ID, pair)
 			}
 			if err != nil {
 				return err
@@ -140,19 +143,4 @@ func (j aliasJudge) conclude(state *keyalias.KeyState) {
 	}
 
 	to.Verdict, to.Compared, to.Why = verdictOn(j.letter, record, state.Message.Content, to.grounds.At)
-}
-
-func keySources(q *store.Tx, letters []*dead.Letter) (sources []dead.KeySource) {
-	const columns = "id, size, virtual_host, amqp, body_print, envelope, key_memo"
-
-	q.Each(func(scan func(...any)) {
-		l := &dead.Letter{}
-		s := dead.KeySource{Letter: l}
-		scan(&l.ID, &l.Size, &l.VirtualHost, &dead.StoredOf(l).AMQP, &dead.StoredOf(l).BodyPrint, &s.Envelope, &s.Memo)
-		dead.StoredOf(l).BodyPrint = store.UnmarkedPrint(dead.StoredOf(l).BodyPrint)
-		s.Envelope, _, _ = dead.CutSplit(s.Envelope)
-		sources = append(sources, s)
-	}, "SELECT "+columns+" FROM sekali_dead_letters WHERE id IN ?", store.IDs(letters))
-
-	return sources
 }

@@ -60,8 +60,16 @@ func mayHaveVersions(ctx context.Context, l *store.Table, c *dead.Registered, ju
 	var edited []int64
 	var recorded map[string]bool
 	err := l.Read(ctx, func(q *store.Tx) {
-		edited = q.Edited(letters)
-		recorded = recordedKeys(q, c.Consumer, keys)
+		// Long lists are slow even on an empty table, and few letters are ever edited or sent as new.
+		var anyEdited, anyRecorded bool
+		q.One([]any{&anyEdited, &anyRecorded}, "SELECT EXISTS (SELECT 1 FROM sekali_letter_originals WHERE letter_id BETWEEN ? AND ?), "+
+			"EXISTS (SELECT 1 FROM sekali_letter_identities)", letters[0].ID, letters[len(letters)-1].ID)
+		if anyEdited {
+			edited = q.Edited(letters)
+		}
+		if anyRecorded {
+			recorded = recordedKeys(q, c.Consumer, keys)
+		}
 	})
 	if err != nil {
 		return nil, err

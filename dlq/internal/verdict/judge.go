@@ -112,7 +112,7 @@ func Judgements(ctx context.Context, l *store.Table, letters []*dead.Letter) ([]
 	}
 	lookups := make(map[string]*lookup)
 	byConsumer := make(map[*dead.Registered]map[*dead.Letter]*Judgement)
-	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
+	aliases, claims := make(map[int64]aliasJudge, len(letters)), make([]inbox.Record, len(letters))
 	moves := NewQueueMoves()
 	leftBehind := make(map[int]string) // why the registry has no consumer for a letter's queue, by the letter's index
 	for i, letter := range letters {
@@ -233,6 +233,10 @@ func Stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
 // verdictOn judges a letter by its claim and the consumer's horizon, which were read together.
 func verdictOn(l *dead.Letter, r inbox.Record, content []byte, now time.Time) (v Verdict, compared bool, why string) {
+	if !r.Found {
+		v, why = unclaimed(l, r, now)
+		return v, false, why
+	}
 	if errortext.Failure(l.Error).OtherType() { // the claim of an older release does not say that its types count
 		content = identity.Dispatched(content)
 	}
@@ -243,9 +247,6 @@ func verdictOn(l *dead.Letter, r inbox.Record, content []byte, now time.Time) (v
 		identity.Prints{Fingerprint: l.Fingerprint, Content: content})
 
 	switch {
-	case !r.Found:
-		v, why = unclaimed(l, r, now)
-		return v, false, why
 	case r.Split():
 		return Split, false, "its handler ended the transaction early, so its claim was committed at " + at + " without all of its writes: find out what was written, then forget the claim, or discard the letter"
 	case len(r.Fingerprint) == 0:

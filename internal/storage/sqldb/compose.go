@@ -12,12 +12,22 @@ type Micros struct{ Into *time.Time }
 
 // Scan implements sql.Scanner.
 func (m Micros) Scan(src any) error {
-	var n sql.NullInt64
-	err := n.Scan(src)
-	if *m.Into = (time.Time{}); n.Valid {
-		*m.Into = time.UnixMicro(n.Int64).UTC()
+	*m.Into = time.Time{}
+	if src == nil {
+		return nil
 	}
-	return err
+
+	micros, isNumber := src.(int64)
+	if !isNumber {
+		var n sql.NullInt64
+		if err := n.Scan(src); err != nil {
+			return err
+		}
+		micros = n.Int64
+	}
+	*m.Into = time.UnixMicro(micros).UTC()
+
+	return nil
 }
 
 // UTF8 is an argument for a text column in the transaction of someone else, which can have any client_encoding.

@@ -89,6 +89,28 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 	}
 }
 
+func TestACountByVerdictReadsEachLetterOnce(t *testing.T) {
+	const count = 1600
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			table := newLetterTable(t, driver)
+			table.addUnprocessed("orders", count)
+
+			trips := table.leastTrips(func() {
+				if n := table.countOf(dlq.Filter{Verdicts: []dlq.Verdict{dlq.New}}); n != count {
+					t.Errorf("counted %d letters", n)
+				}
+			})
+			t.Logf("%d round trips", trips)
+			if limit := map[string]int{postgres: 76, mysql: 106}[driver]; trips > limit {
+				t.Errorf("want at most %d", limit)
+			}
+		})
+	}
+}
+
 func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
 	const (
 		count = 1600

@@ -2,7 +2,8 @@ package postgres
 
 import (
 	"encoding/hex"
-	"encoding/json"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"fmt"
 	"strconv"
 	"time"
@@ -167,18 +168,35 @@ const fewClaims = 5
 // the claim exists.
 func (c SyncCommit) Lookup(b *sqldb.Binder, t sqlstore.Table, cs []driver.Claim) string {
 	const own = " p.consumer_name = v.c AND p.message_key = v.k"
-	claims := t.Claims + " p ON" + own
-	if len(cs) > fewClaims { // or the planner reads a table of some 100,000 claims whole, for each page
+	var wanted, claims string
+	settings := "concat(" + c.settings() + ")"
+	if len(cs) <= fewClaims {
+		wanted = "(VALUES " + sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
+			return "(" + b.Text(c.Consumer) + ", " + b.Text(c.Key) + ", " + strconv.Itoa(n+1) + ")"
+		}) + ")"
+		claims = t.Claims + " p ON" + own
+	} else {
+		wanted = listOfClaims(b, cs)
+		settings = "(SELECT " + settings + ")" // once, and not for each row
+		// With a plain join, the planner reads a table of some 100,000 claims whole, for each page.
 		claims = "LATERAL (SELECT * FROM " + t.Claims + " p WHERE" + own + " LIMIT 1) p ON true" //nolint:unqueryvet // tables differ
 	}
 
 	prints := t.Prints("NULL::bytea")
-	return "SELECT v.n, (p.message_key IS NOT NULL)::int, " + prints + ", " + Micros("p.processed_at") + ", " +
-		Micros("clock_timestamp() - p.processed_at") + ", " + Micros("r.horizon") + " FROM (VALUES " +
-		sqlstore.Join(cs, ", ", func(n int, c driver.Claim) string {
-			return "(" + strconv.Itoa(n) + ", " + b.Text(c.Consumer) + ", " + b.Text(c.Key) + ")"
-		}) + ") v(n, c, k) LEFT JOIN " + claims +
-		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c WHERE concat(" + c.settings() + ") <> '' AND " + replicate
+	return "SELECT v.n - 1, (p.message_key IS NOT NULL)::int, " + prints + ", " + Micros("p.processed_at") + ", " +
+		Micros("clock_timestamp() - p.processed_at") + ", " + Micros("r.horizon") + " FROM " + wanted + " v(c, k, n) LEFT JOIN " + claims +
+		" LEFT JOIN " + t.Consumers + " r ON r.name = v.c WHERE " + settings + " <> '' AND " + replicate
+}
+
+// listOfClaims makes a table of consumers, keys and positions from 1. Planning a row of VALUES takes longer than its lookup.
+func listOfClaims(b *sqldb.Binder, cs []driver.Claim) string {
+	var consumers, keys []string
+	for _, c := range cs {
+		consumers = append(consumers, c.Consumer)
+		keys = append(keys, c.Key)
+	}
+
+	return "ROWS FROM (" + elementsOf(b, consumers) + ", " + elementsOf(b, keys) + ") WITH ORDINALITY"
 }
 
 func register(b *sqldb.Binder, t sqlstore.Table, c driver.Consumer, former string) string {
@@ -214,10 +232,13 @@ func among(b *sqldb.Binder, column string, keys []string) string {
 }
 
 // selectKeys makes a query with one row for each key.
-func selectKeys(b *sqldb.Binder, keys []string) string {
-	list, err := json.Marshal(keys)
+func selectKeys(b *sqldb.Binder, keys []string) string { return "SELECT " + elementsOf(b, keys) }
+
+// elementsOf calls a function that returns one row for each text.
+func elementsOf(b *sqldb.Binder, texts []string) string {
+	list, err := json.Marshal(texts, jsontext.AllowInvalidUTF8(true)) // it escapes only ASCII, as a database in SQL_ASCII needs
 	if err != nil {
 		panic(err) // they are strings
 	}
-	return "SELECT jsonb_array_elements_text(" + b.Text(string(list)) + "::jsonb)"
+	return "jsonb_array_elements_text(" + b.Text(string(list)) + "::jsonb)"
 }
