@@ -1,6 +1,7 @@
 package store
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -54,10 +55,15 @@ func Insertion(table string, rows ...[]Field) (statement string, args []any) {
 		columns = append(columns, f.column)
 	}
 	for _, row := range rows {
-		values = append(values, "(?"+strings.Repeat(", ?", len(row)-1)+")")
-		for _, f := range row {
-			args = append(args, f.value)
+		places := slices.Repeat([]string{"?"}, len(row))
+		for i, f := range row {
+			if f.value == any(Now) { // as an argument, it becomes an expression that the database must plan for each row
+				places[i] = "now()"
+			} else {
+				args = append(args, f.value)
+			}
 		}
+		values = append(values, "("+strings.Join(places, ", ")+")")
 	}
 
 	return "INSERT INTO " + table + " (" + strings.Join(columns, ", ") + ") VALUES " + strings.Join(values, ", "), args

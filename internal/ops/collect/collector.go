@@ -52,6 +52,11 @@ func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber
 			err := from.Look(ctx, now)
 			return now[0].Ready == 0 && (now[0].Known || from.Traits.ExactQueues), err
 		}
+
+		before := []Depth{{Queue: c.Queue}}
+		if from.Traits.ExactQueues && from.Look(ctx, before) == nil { // Empty meets an error again
+			config.Expected = int64(before[0].Ready)
+		}
 	}
 	if !from.Traits.ExactQueues { // ActiveMQ counts what it never delivers, or nothing at all
 		config.Patience = from.Timeout

@@ -37,6 +37,9 @@ type Config struct {
 	// Empty asks the broker whether the queue is empty. The loop ends when it is, or when Store fails.
 	// Defaults to nil: it runs until the context or the subscription ends.
 	Empty func(context.Context) (bool, error)
+	// Expected is how many messages the queue had before the loop began. Once the loop has taken that many, none of them is
+	// still on its way, so it ends as soon as the queue is empty. Defaults to unknown.
+	Expected int64
 	// Patience ends a loop with Empty if no message comes for so long, because the queue has some that are never
 	// delivered, or because Empty returns errors.ErrUnsupported. Defaults to no limit.
 	Patience time.Duration
@@ -142,6 +145,7 @@ func (l *loop) missed(ctx context.Context) (bool, error) {
 // next returns the following subscription. It waits longer if the broker was too slow for even one message.
 func (l *loop) next() *loop {
 	next := &loop{Config: l.Config, quiet: l.quiet}
+	next.Expected = 0
 	if l.taken.Load() == 0 {
 		next.quiet *= 2
 	}
@@ -235,6 +239,9 @@ func (l *loop) stopWhenEmpty(ctx context.Context) error {
 			return err
 		case empty && err == nil:
 			emptyAt = taken
+			if l.Expected > 0 && taken >= l.Expected {
+				wait = 0
+			}
 		case l.Patience > 0 && time.Since(since) > l.Patience && taken == l.taken.Load():
 			return nil
 		}

@@ -75,3 +75,30 @@ func TestAFailureOfStoreEndsTheLoop(t *testing.T) {
 		}
 	})
 }
+
+func TestALoopEndsWithoutAQuietTimeAfterTheExpectedMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		took := make(map[int64]time.Duration)
+		for _, expected := range []int64{0, 3, 11, 12} {
+			for latency := time.Minute; latency > 0; latency /= 4 {
+				q := &slowQueue{latency: latency}
+				q.ready.Store(11)
+				began := time.Now()
+				stored := 0
+
+				err := drain.Run(t.Context(), q, "q", drain.Config{
+					Store: drain.OneByOne(func(*message.Message) error { stored++; return nil }), Expected: expected,
+					Empty: func(context.Context) (bool, error) { return q.ready.Load() == 0, nil },
+				})
+				if err != nil || stored != 11 || q.ready.Load() != 0 {
+					t.Errorf("expecting %d, with latency %s: %d stored, %d left: %v", expected, latency, stored, q.ready.Load(), err)
+				}
+				took[expected] = time.Since(began)
+			}
+		}
+
+		if took[11] >= took[0] || took[12] != took[0] {
+			t.Errorf("by the number of expected messages, it took %v", took)
+		}
+	})
+}

@@ -29,9 +29,14 @@ var causeWords = []string{
 func Error(text, key string) string { return Plain(withoutValues(text), key) }
 
 func withoutValues(text string) string {
-	text = address.ReplaceAllString(text, "#")
+	if strings.Contains(text, "@") { // a pattern that begins with letters is tried at each of them, which is slow
+		text = address.ReplaceAllString(text, "#")
+	}
 	text = urlPath.ReplaceAllString(text, "$1/#")
 	text = columnValue.ReplaceAllString(text, ")=(#)")
+	if !strings.ContainsAny(text, `"'“`) {
+		return text
+	}
 
 	var out strings.Builder
 	end := 0
@@ -103,7 +108,11 @@ func withoutIDs(text, key string, limit int) string {
 	if key != "" {
 		text = strings.ReplaceAll(text, key, "#")
 	}
-	text = hexWords.ReplaceAllString(uuids.ReplaceAllString(Clean(text, 2*limit), "#"), "#")
+	text = Clean(text, 2*limit)
+	if strings.Contains(text, "-") {
+		text = uuids.ReplaceAllString(text, "#")
+	}
+	text = hexWords.ReplaceAllString(text, "#")
 	text = withDigits.ReplaceAllStringFunc(text, func(word string) string {
 		if len(word) >= 6 { // an id; shorter words keep their letters
 			return "#"
