@@ -236,7 +236,7 @@ test-handon:
 	@$(MAKE) --no-print-directory test-race PACKAGES='$(PACKAGES)' QUICK_BUILD="$(HAND_ON) $(QUICK_BUILD)"
 
 # On local servers, no claim would be early, so the linker forces that, too.
-EARLY := -ldflags=-X=$(SEKALI)/internal/storage/sqldb.forceEarly=on
+EARLY := '$(HAND_ON) -X=$(SEKALI)/internal/storage/sqldb.forceEarly=on'
 EARLY_PARTS := test-sim test-contract test-storms test-sweep
 
 .PHONY: test-early

@@ -41,8 +41,8 @@
 // the service must still work. A command of the CLI must not report a success that it has not had.
 //
 // By default, the sweep runs a sample, which -seed chooses: one fault for half of the requests that move a message, and
-// for a few others. The flag -whole runs all faults, as "make test-sweep" does. The stories early and given-up need
-// that flag or the tag long. A run is named PATH/STORY/STEP/FAULT:
+// for a few others. The flag -whole runs all faults, as "make test-sweep" does. The stories early, given-up and backlog
+// need that flag or the tag long. A run is named PATH/STORY/STEP/FAULT:
 //
 //	go test ./contract -whole -run 'Sweep/rabbitmq/letter/redrive:basic.publish/dies-after'
 //

@@ -50,6 +50,7 @@ func TestAnAttachedRouterKeepsItsBooksThroughAStorm(t *testing.T) {
 
 func newAttachedStorm(t *testing.T) *attachedStorm {
 	b := newBank(t, pathNamed("mill-pair-poison"), scenario{})
+	b.allowEarlyClaims()
 	s := &attachedStorm{laneStorm: &laneStorm{bank: b, jobsQueue: b.queue(jobs.Name), dbProxy: b.proxyDatabase()}}
 
 	s.provider = &provider{keys: map[string][]string{}}

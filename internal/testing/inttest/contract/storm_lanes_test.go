@@ -86,6 +86,7 @@ func newLaneStorm(t *testing.T, broker controlledBroker, queue laneQueue) *laneS
 	}
 
 	s := &laneStorm{bank: newBank(t, p, scenario{}), broker: broker, channel: testkit.Channel(t, address)}
+	s.allowEarlyClaims()
 	s.jobsQueue = s.queue(jobs.Name)
 
 	s.dbProxy = s.proxyDatabase()

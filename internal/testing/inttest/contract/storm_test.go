@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -42,6 +43,7 @@ var points = []point{beforeCommit, afterCommit, afterRetry, afterDeadLetter, aft
 
 func newStorm(t *testing.T, server *server, size int) *storm {
 	s := &storm{rig: newRig(t, server, "storm", 300*time.Millisecond), size: size, began: time.Now()}
+	s.allowEarlyClaims()
 	s.verify = s.check
 
 	return s
@@ -248,3 +250,10 @@ func (s *storm) redrive(topic string, strike func()) {
 }
 
 func tail(text string) string { return text[max(0, len(text)-600):] }
+
+// allowEarlyClaims makes the service one loop under "make test-early", because only a loop has early claims.
+func (r *rig) allowEarlyClaims() {
+	if sqldb.EarlyClaimsForced() {
+		r.settings.Concurrency = 1
+	}
+}

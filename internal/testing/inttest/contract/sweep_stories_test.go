@@ -36,6 +36,7 @@ var stories = []story{
 	{name: "first-start", play: firstStart},
 	{name: "early", play: paymentBeforeOrder, long: true},
 	{name: "given-up", play: paymentThatNeverSettles, long: true},
+	{name: "backlog", play: backlogOfOneLoop, long: true},
 }
 
 const unretried = "sekali_dead_letters WHERE error_text LIKE 'its retry could not be stored%'"
@@ -115,6 +116,20 @@ func eventsOutsideHandler(b *sweptBank) {
 func firstStart(b *sweptBank) {
 	b.saboteur.arm()
 	b.deploy()
+}
+
+// backlogOfOneLoop has messages that wait behind each other. Under "make test-early", a fault at one commit meets the early
+// claim of the next message.
+func backlogOfOneLoop(b *sweptBank) {
+	b.settings.Concurrency = 1
+	b.deploy()
+
+	warmUp := []job{b.job("a", 1), b.job("b", 1), b.job("c", 1)} // the first runs of a consumer have no early claim
+	b.submit(warmUp...)
+	b.awaitAll(done.Name, warmUp...)
+
+	b.saboteur.arm()
+	b.submit(b.job("a", 10), b.job("b", 10), b.job("c", 10))
 }
 
 // paymentBeforeOrder has a message that is pending until the next one of its account has committed.
