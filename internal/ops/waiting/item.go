@@ -40,7 +40,7 @@ type Message struct {
 	State State
 	// Due is zero for a message that is Running, or that has no due time because it is Behind.
 	Due time.Time
-	// Stored is when the row was written. Now is when it was read. All times are those of the database's clock.
+	// Stored is when the row was written, or became pending. Now is when it was read, by the database's clock.
 	Stored, Now   time.Time
 	EventID, UUID string
 	// Size is the length of the whole body.

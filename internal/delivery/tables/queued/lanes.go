@@ -175,7 +175,7 @@ func (u Queue) advanceRound(q *sqldb.Tx, lane LaneID, round time.Time) {
 
 		var waiting int64
 		q.One([]any{&waiting}, "SELECT id"+u.behind(lane.literal())+" LIMIT 1")
-		id, wait := nextFront(u.standingAside(q, lane), waiting, round, time.Now())
+		id, wait := u.nextFront(q, lane, waiting, round)
 
 		const wake = " SET behind = 0, due_at = ? WHERE id = ? AND behind = 2"
 		switch {

@@ -7,7 +7,7 @@ package queued
 // is 2, and they have no due time. Whenever the front is free, nextFront chooses a row for it. The pending rows run in
 // rounds, the oldest first, and a round begins when a message has left the lane. When no other row is left, the oldest
 // pending row sleeps in front until the first of them is due. That sends each arrival through the table, where it takes
-// the sleeper's place.
+// the sleeper's place. Each run gives a row a new ID, so its created_at is the start of its wait, for SQL to sort by.
 //
 // For example, "shipped" and then "paid" are pending, and "shipped" sleeps in front. "placed" arrives, takes the front,
 // and commits. The round runs "shipped" in vain, and "paid" commits. The next round commits "shipped".
@@ -32,6 +32,9 @@ const isPending = "instr(metadata, '" + wire.HeaderPendingDue + "=') > 0"
 // roundRows limits the rows of a round that run before they are due. A lane can be a whole queue, and each of its commits
 // would otherwise cost a run of all pending messages.
 const roundRows = 32
+
+// ageStep is the least difference between the ages of a lane's pending rows, because SQLite stores no finer times.
+const ageStep = time.Millisecond
 
 // A round's progress is the wire.Pending.Since of the row that has run last, or one of these values.
 var (
@@ -58,14 +61,26 @@ func RoundAfter(last Row) time.Time {
 	return endRound // it has joined the pending rows as the youngest
 }
 
-// nextFront returns the row that goes to the front, and the time until it is due. pending is sorted by age, and waiting is
-// the oldest row behind the front, or 0. The ID is 0 if the lane is empty.
-func nextFront(pending []pendingRow, waiting int64, round, now time.Time) (id int64, wait time.Duration) {
-	for i, p := range pending {
-		inRound := i < roundRows || !p.Due.After(now)
-		if inRound && (round.IsZero() || p.Since.After(round)) {
-			return p.id, 0
-		}
+// nextFront returns the row that goes to the front, and the time until it is due. waiting is the oldest row behind the
+// front, or 0. The ID is 0 if the lane is empty. A lane can have thousands of pending rows, so only the step that ends a
+// round, or that lets the lane sleep, fetches them all.
+func (u Queue) nextFront(q *sqldb.Tx, lane LaneID, waiting int64, round time.Time) (id int64, wait time.Duration) {
+	if waiting != 0 && round.Equal(endRound) {
+		return waiting, 0
+	}
+
+	const oldest = " ORDER BY created_at LIMIT ?"
+	pending := u.standingAside(q, lane, oldest, roundRows)
+	hasMore := len(pending) == roundRows
+	if hasMore && nextInRound(pending, round) == 0 { // rows that poll fall due in the order of their age
+		pending = append(pending, u.standingAside(q, lane, " AND created_at >= ?"+oldest, round, roundRows)...)
+	}
+	if hasMore && nextInRound(pending, round) == 0 {
+		pending = u.standingAside(q, lane, "")
+	}
+
+	if id := nextInRound(pending, round); id != 0 {
+		return id, 0
 	}
 	if waiting != 0 || len(pending) == 0 {
 		return waiting, 0
@@ -73,7 +88,20 @@ func nextFront(pending []pendingRow, waiting int64, round, now time.Time) (id in
 
 	first := slices.MinFunc(pending, func(a, b pendingRow) int { return a.Due.Compare(b.Due) })
 
-	return pending[0].id, max(0, first.Due.Sub(now))
+	return pending[0].id, max(0, time.Until(first.Due))
+}
+
+// nextInRound returns the row with which a round goes on, or 0. pending begins with the lane's oldest rows.
+func nextInRound(pending []pendingRow, round time.Time) int64 {
+	now := time.Now()
+	for i, p := range pending {
+		inRound := i < roundRows || !p.Due.After(now)
+		if inRound && (round.IsZero() || p.Since.After(round)) {
+			return p.id
+		}
+	}
+
+	return 0
 }
 
 // hasPending is the condition that a lane has pending rows. lane is an SQL expression.
@@ -81,14 +109,14 @@ func (u Queue) hasPending(lane string) string {
 	return "(" + u.hasRow("2", lane) + " OR " + u.hasRow("0 AND "+isPending, lane) + ")"
 }
 
-// standingAside returns the rows that stand aside in a lane, the oldest first.
-func (u Queue) standingAside(q *sqldb.Tx, lane LaneID) (rows []pendingRow) {
+// standingAside returns the rows that stand aside in a lane, the oldest first. filter continues the condition.
+func (u Queue) standingAside(q *sqldb.Tx, lane LaneID, filter string, args ...any) (rows []pendingRow) {
 	q.Each(func(scan func(...any)) {
 		var id int64
 		var metadata string
 		scan(&id, &metadata)
 		rows = append(rows, readPending(id, metadata))
-	}, "SELECT id, metadata"+u.inLane("2", lane.literal()))
+	}, "SELECT id, metadata"+u.rows(byLane)+" AND behind = 2 AND lane = "+lane.literal()+filter, args...)
 	slices.SortStableFunc(rows, func(a, b pendingRow) int { return a.Since.Compare(b.Since) })
 
 	return rows
@@ -108,6 +136,8 @@ func (u Queue) stepAside(q *sqldb.Tx, front int64) bool {
 // putPending adds a pending row to a lane. A copy of a row that stands aside counts as stored, so resends add no polls.
 func (u Queue) putPending(q *sqldb.Tx, row Row, wait time.Duration) {
 	lane := row.LaneID()
+	own := row.pending()
+	row.since = own.Since
 	frontID := u.lockFront(q, lane)
 	if frontID == 0 {
 		u.insert(q, []Row{row}, inFrontLater, wait)
@@ -115,19 +145,25 @@ func (u Queue) putPending(q *sqldb.Tx, row Row, wait time.Duration) {
 	}
 
 	front := readPending(frontID, metadataOf(q, frontID))
-	own := row.pending()
+	ranInFront := own.Since.Equal(front.Since)
+	youngerFrom := own.Since.Add(-ageStep)
+	if ranInFront { // it keeps its place, so only its copies matter
+		youngerFrom = endRound
+	}
+
 	youngest := front.Since
-	for _, other := range u.standingAside(q, lane) {
+	key := outboxrow.RetryKey + "=" + url.QueryEscape(wire.StoredKey(row.Key))
+	for _, other := range u.standingAside(q, lane, " AND (created_at >= ? OR instr(metadata, ?) > 0)", youngerFrom, key) {
 		if other.key == wire.StoredKey(row.Key) && u.copyTest(q, other.id, metadataOf(q, other.id))(row) {
 			return
 		}
 		youngest = times.Later(youngest, other.Since)
 	}
 
-	ranInFront := own.Since.Equal(front.Since)
-	if !ranInFront && !own.Since.After(youngest) { // the clocks of instances differ
-		own.Since = youngest.Add(time.Microsecond)
+	if !ranInFront && own.Since.Sub(youngest) < ageStep { // the clocks of instances differ
+		own.Since = youngest.Add(ageStep)
 		own.Write(row.Message.Metadata)
+		row.since = own.Since
 	}
 	u.insert(q, []Row{row}, aside)
 

@@ -1,8 +1,11 @@
 package queued_test
 
 import (
+	"database/sql"
 	"fmt"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 )
 
@@ -23,11 +27,23 @@ type pendingLane struct {
 	db *sqldb.DB
 	// clock is that of the instance which stores the next pending row.
 	clock time.Time
+	// tick is added to the clock for each row that becomes pending.
+	tick time.Duration
+	// dueAtOnce names the messages that ask for no delay in their next run.
+	dueAtOnce map[string]bool
+	// isReady lets all messages commit.
+	isReady bool
 }
 
 func newPendingLane(t *testing.T, database string) *pendingLane {
 	t.Helper()
 	pool, _ := testinbox.New(t, database)
+
+	return pendingLaneOn(t, pool)
+}
+
+func pendingLaneOn(t *testing.T, pool *sql.DB) *pendingLane {
+	t.Helper()
 	testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
 	db, err := queued.Open(t.Context(), pool)
 	testkit.Must(t, err)
@@ -57,7 +73,7 @@ func (l *pendingLane) runAll() string {
 
 		page := pages[0]
 		ran = append(ran, page.Message.UUID)
-		if strings.HasPrefix(page.Message.UUID, "p") {
+		if strings.HasPrefix(page.Message.UUID, "p") && !l.isReady {
 			page.Round = queued.RoundAfter(page.Row)
 			l.storeAgain(page.Message.Copy())
 		}
@@ -70,8 +86,13 @@ func (l *pendingLane) storeAgain(msg *message.Message) {
 	wait := wire.PendingOf(msg.Metadata.Get)
 	if wait.Since.IsZero() {
 		wait.Since = l.clock
+		l.clock = l.clock.Add(l.tick)
 	}
 	wait.Due = time.Now().Add(time.Hour)
+	if l.dueAtOnce[msg.UUID] {
+		wait.Due = time.Now()
+		delete(l.dueAtOnce, msg.UUID)
+	}
 	wire.Facts{Pending: wait}.Write(msg.Metadata)
 
 	testkit.Must(l.t, l.PutPending(l.t.Context(), time.Hour, queued.Row{Message: msg, Lane: "a", Key: msg.UUID}))
@@ -149,14 +170,56 @@ func TestThePendingRowsOfABackupRunAfterEachReplayedRow(t *testing.T) {
 	})
 }
 
-func TestACommitRepeatsOnlyTheOldestPendingRows(t *testing.T) {
-	l := newPendingLane(t, "sqlite")
-	var all []string
-	for i := range 40 {
+func pendingNames(n int) (all []string) {
+	for i := range n {
 		all = append(all, fmt.Sprint("p", i))
 	}
-	l.want(strings.Join(all, " "), all...)
-	l.want("x "+strings.Join(all[:32], " "), "x")
+
+	return all
+}
+
+func TestACommitRepeatsOnlyTheOldestPendingRows(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		l := newPendingLane(t, database)
+		all := pendingNames(40)
+		l.want(strings.Join(all, " "), all...)
+		l.want("x "+strings.Join(all[:32], " "), "x")
+		l.want("p35", "p35") // a resend, which adds no row
+
+		l.isReady = true
+		l.want("y "+strings.Join(all, " "), "y")
+	})
+}
+
+func TestADueRowRunsWhereverItStands(t *testing.T) {
+	l := newPendingLane(t, "sqlite")
+	all := pendingNames(70)
+	l.dueAtOnce = map[string]bool{"p33": true, "p69": true}
+	l.want(strings.Join(slices.Concat(all, all[:32], []string{"p33", "p69"}), " "), all...)
+}
+
+func TestAStepFetchesFewOfALanesPendingRows(t *testing.T) {
+	const pending, rowsPerRun = 120, 55
+	pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	l := pendingLaneOn(t, pool.DB)
+	var fetched atomic.Int64
+	pool.Set(faultdb.Faults{Row: func() { fetched.Add(1) }})
+
+	wantCheap := func(what string, ran []string, added ...string) {
+		t.Helper()
+		fetched.Store(0)
+		l.want(strings.Join(ran, " "), added...)
+		if got := int(fetched.Load()) / len(ran); got > rowsPerRun {
+			t.Errorf("%s fetches %d rows for each run, want at most %d", what, got, rowsPerRun)
+		}
+	}
+
+	all := pendingNames(pending)
+	l.tick = time.Second
+	wantCheap("becoming pending", all, all...)
+	wantCheap("a round", append([]string{"x"}, all[:32]...), "x")
+	l.isReady = true
+	wantCheap("committing", append([]string{"y"}, all...), "y")
 }
 
 // A release that knows no pending rows finishes a front row, and leaves them aside.

@@ -198,7 +198,7 @@ func (u Queue) insertAt(q *sqldb.Tx, rows []Row, places []string, placeArgs ...a
 		}
 		where := []any{brokerName, u.topic, r.LaneID(), url.QueryEscape(r.Lane)}
 
-		return slices.Concat(where, placeArgs, r.content(inParts), r.version3(), []any{r.holder})
+		return slices.Concat(where, placeArgs, r.content(inParts), []any{r.since}, r.version3(), []any{r.holder})
 	}
 
 	for len(rows) > 0 {
@@ -206,7 +206,7 @@ func (u Queue) insertAt(q *sqldb.Tx, rows []Row, places []string, placeArgs ...a
 		var lists []string
 		var args []any
 		for i, r := range rows[:n] {
-			lists = append(lists, "(?, ?, ?, ?, "+places[i]+", ?, ?, ?, ?, now(), ?, ?, ?)")
+			lists = append(lists, "(?, ?, ?, ?, "+places[i]+", ?, ?, ?, ?, coalesce(?, now()), ?, ?, ?)")
 			args = append(args, argsOf(r, nil)...)
 		}
 		statement := "INSERT INTO " + Table + " (" + columns + ") VALUES " + strings.Join(lists, ", ")

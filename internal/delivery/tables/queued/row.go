@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"net/url"
 	"slices"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -32,7 +33,8 @@ type Row struct {
 	// ID is only read.
 	ID int64
 
-	holder string // empty unless the row is written as abandoned
+	holder string    // empty unless the row is written as abandoned
+	since  time.Time // the created_at of a pending row, or zero for the present time
 }
 
 // LaneID is the value of the column lane. It is empty for a message without a lane.

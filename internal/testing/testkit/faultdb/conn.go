@@ -70,7 +70,26 @@ func (c *conn) QueryContext(ctx context.Context, text string, args []driver.Name
 	if err := c.before(ctx, text); err != nil {
 		return nil, err
 	}
-	return c.contextConn.QueryContext(ctx, text, args)
+	rows, err := c.contextConn.QueryContext(ctx, text, args)
+	if onRow := c.pool.faults.Load().Row; onRow != nil && err == nil {
+		return watchedRows{rows, onRow}, nil
+	}
+	return rows, err
+}
+
+type watchedRows struct {
+	driver.Rows
+
+	onRow func()
+}
+
+// Next implements driver.Rows.
+func (r watchedRows) Next(into []driver.Value) error {
+	err := r.Rows.Next(into)
+	if err == nil {
+		r.onRow()
+	}
+	return err
 }
 
 // BeginTx implements driver.ConnBeginTx.

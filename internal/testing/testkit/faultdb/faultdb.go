@@ -19,6 +19,8 @@ var ErrLost = fmt.Errorf("the test cut the connection: %w", io.ErrUnexpectedEOF)
 type Faults struct {
 	// Statement is called before a statement runs. Its error takes the place of the result.
 	Statement func(ctx context.Context, text string) error
+	// Row is called for each row that a query returns.
+	Row func()
 	// Commit takes the place of COMMIT, and must end tx. It gets the statements of the transaction, one on each line.
 	Commit func(statements string, tx driver.Tx) error
 }
