@@ -47,6 +47,7 @@ func TestJMSStormLosesAndDoublesNothing(t *testing.T) {
 	kinds := append([]kind{{"artemis-exclusive", startExclusiveArtemis}}, jmsBrokers...)
 	eachBroker(t, kinds, func(t *testing.T, server *server) {
 		s := newJMSStorm(t, server)
+		s.allowEarlyClaims()
 		s.runKills()
 		s.runRedrive()
 		s.checkJobs()

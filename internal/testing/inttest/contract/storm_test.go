@@ -43,7 +43,6 @@ var points = []point{beforeCommit, afterCommit, afterRetry, afterDeadLetter, aft
 
 func newStorm(t *testing.T, server *server, size int) *storm {
 	s := &storm{rig: newRig(t, server, "storm", 300*time.Millisecond), size: size, began: time.Now()}
-	s.allowEarlyClaims()
 	s.verify = s.check
 
 	return s
@@ -251,7 +250,8 @@ func (s *storm) redrive(topic string, strike func()) {
 
 func tail(text string) string { return text[max(0, len(text)-600):] }
 
-// allowEarlyClaims makes the service one loop under "make test-early", because only a loop has early claims.
+// allowEarlyClaims makes the service one loop under "make test-early", because only a loop has early claims. It does not suit
+// the storms that need a slow job beside others, or that count the duplicates of ordered messages.
 func (r *rig) allowEarlyClaims() {
 	if sqldb.EarlyClaimsForced() {
 		r.settings.Concurrency = 1
