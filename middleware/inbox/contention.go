@@ -30,6 +30,10 @@ func (b privateInbox) SetConcurrency(consumer string, n int) {
 // enterGate waits until the consumer may have one more transaction. The gate narrows after deadlocks and serialization
 // failures, and widens after commits. InTx has none: it is not repeated, and may run inside the handler of a call.
 func (a *attempt) enterGate() (contention.Place, error) {
+	if !a.plan.registered {
+		return contention.Place{}, nil
+	}
+
 	return a.plan.flow.gate.Enter(a.caller, a.claim.Key)
 }
 
@@ -37,7 +41,9 @@ func (a *attempt) enterGate() (contention.Place, error) {
 func (r *run) leaveGate(place contention.Place, out Outcome, err error) {
 	f := &r.plan.flow
 	result := contention.Neutral
-	defer func() { f.gate.Leave(place, result) }()
+	if r.plan.registered {
+		defer func() { f.gate.Leave(place, result) }()
+	}
 
 	switch {
 	case ClassOf(err) == driver.Transient && sqldb.IsConflict(err):

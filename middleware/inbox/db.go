@@ -142,16 +142,15 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 	}
 
 	a := &attempt{inbox: b, plan: b.noConsumer, caller: ctx, isolation: level}
-	r := a.newRun()
 	var returned error
-	_, err := r.claimAndHandle(claimNothing, func(ctx context.Context) error {
-		if r.joined == nil && level != sql.LevelDefault {
+	_, err := a.transact(claimNothing, func(ctx context.Context) error {
+		if a.latest.joined == nil && level != sql.LevelDefault {
 			return driver.ConfigErrorf("InTxAt", "this store cannot change its isolation level: use InTx")
 		}
 		returned = fn(ctx)
 		return returned
 	})
-	if !isSuccess(returned) && !r.overrules(returned) && !errors.Is(err, ErrSplit) {
+	if !isSuccess(returned) && !a.latest.overrules(returned) && !errors.Is(err, ErrSplit) {
 		return returned
 	}
 	return err
