@@ -24,6 +24,7 @@ var knowBrokers = slices.Concat(
 var notAKind = map[string][]string{
 	// A flag or a column has this name.
 	"dlq/internal/collect":        {`"amqp"`, `"amqp"`},
+	"dlq/internal/store":          {`"amqp"`},
 	"internal/ops/cli":            {`"amqp"`},
 	"internal/ops/cli/brokers":    {`"amqp"`, `a.Flags.Broker != ""`, `a.Flags.Broker != ""`},
 	"internal/ops/cli/invocation": {`"amqp"`, `"amqp"`},
