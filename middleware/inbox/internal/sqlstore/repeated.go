@@ -17,7 +17,7 @@ import (
 const (
 	// prepareAt is the execution of a text that prepares it. Preparing and closing take up to four round trips.
 	prepareAt = 5
-	// mostRepeated limits the texts that one transaction counts.
+	// mostRepeated limits how many different SQL statements a transaction counts the executions of.
 	mostRepeated = 16
 )
 
